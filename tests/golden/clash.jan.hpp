@@ -82,7 +82,7 @@ struct Clash {
 
     enum class Case : std::uint8_t { Message, Case_, value_, clash, Clash3 };
 
-    std::variant<Message, Case_, value_, clash, Clash3> value;
+    janus::Variant<Message, Case_, value_, clash, Clash3> value;
 
     friend bool operator==(Clash const&, Clash const&) = default;
 };
@@ -106,7 +106,7 @@ struct Err {
 
     enum class Case : std::uint8_t { value_, Error };
 
-    std::variant<value_, Error> value;
+    janus::Variant<value_, Error> value;
 
     friend bool operator==(Err const&, Err const&) = default;
 };

@@ -72,7 +72,7 @@ struct E {
 
     enum class Case : std::uint8_t { A, B };
 
-    std::variant<A, B> value;
+    janus::Variant<A, B> value;
 
     friend bool operator==(E const&, E const&) = default;
 };
@@ -117,7 +117,7 @@ struct M {
 
     enum class Case : std::uint8_t { Go, Calc, Bad };
 
-    std::variant<Go, Calc, Bad> value;
+    janus::Variant<Go, Calc, Bad> value;
 
     friend bool operator==(M const&, M const&) = default;
 };

@@ -22,7 +22,7 @@ struct CounterMsg {
 
     enum class Case : std::uint8_t { increment, get };
 
-    std::variant<increment, get> value;
+    janus::Variant<increment, get> value;
 
     friend bool operator==(CounterMsg const&, CounterMsg const&) = default;
 };

@@ -43,7 +43,7 @@ struct delete_ {
 
     enum class Case : std::uint8_t { new_, register_, EOF_ };
 
-    std::variant<new_, register_, EOF_> value;
+    janus::Variant<new_, register_, EOF_> value;
 
     friend bool operator==(delete_ const&, delete_ const&) = default;
 };

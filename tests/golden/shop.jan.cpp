@@ -2,7 +2,6 @@
 #define JANUS_GENERATED
 #include <shop.jan.hpp>
 #include <janus/detail/wire/wire_message.hpp>
-#include <janus/grain.hpp>
 #include <janus/program.hpp>
 
 namespace shop {
@@ -162,6 +161,7 @@ janus::WireMessage const janus::type_info<shop::StockMsg>::wire =
     janus::wire_message<shop::StockMsg>();
 janus::WireMessage const janus::type_info<shop::AuditMsg>::wire =
     janus::wire_message<shop::AuditMsg>();
+template struct janus::grain_table<shop::Shop>;
 
 int main(int argc, char** argv)
 {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <janus/core.hpp>
+#include <janus/grain.hpp>
 #include <janus/supervisor.hpp>
 
 namespace shop {
@@ -45,7 +46,7 @@ struct StockMsg {
 
     enum class Case : std::uint8_t { Add, Take, List };
 
-    std::variant<Add, Take, List> value;
+    janus::Variant<Add, Take, List> value;
 
     friend bool operator==(StockMsg const&, StockMsg const&) = default;
 };
@@ -72,7 +73,7 @@ struct AuditMsg {
 
     enum class Case : std::uint8_t { Sold, Count };
 
-    std::variant<Sold, Count> value;
+    janus::Variant<Sold, Count> value;
 
     friend bool operator==(AuditMsg const&, AuditMsg const&) = default;
 };
@@ -179,6 +180,7 @@ template <> struct janus::actor_traits<shop::Shop> {
     static constexpr std::array<std::string_view, 1> requires_capabilities{"storage_nvme"};
     static constexpr std::int64_t idle_timeout_ms = 30000;
 };
+extern template struct janus::grain_table<shop::Shop>;
 
 template <> struct janus::actor_traits<shop::Watch> {
     static constexpr std::string_view name = "shop.Watch";

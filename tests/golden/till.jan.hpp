@@ -24,7 +24,7 @@ struct PayError {
 
     enum class Case : std::uint8_t { TooLittle, Closed };
 
-    std::variant<TooLittle, Closed> value;
+    janus::Variant<TooLittle, Closed> value;
 
     friend bool operator==(PayError const&, PayError const&) = default;
 };
@@ -51,7 +51,7 @@ struct LogMsg {
 
     enum class Case : std::uint8_t { Line, Dump };
 
-    std::variant<Line, Dump> value;
+    janus::Variant<Line, Dump> value;
 
     friend bool operator==(LogMsg const&, LogMsg const&) = default;
 };
@@ -84,7 +84,7 @@ struct TillMsg {
 
     enum class Case : std::uint8_t { Pay, Reset, Report };
 
-    std::variant<Pay, Reset, Report> value;
+    janus::Variant<Pay, Reset, Report> value;
 
     friend bool operator==(TillMsg const&, TillMsg const&) = default;
 };

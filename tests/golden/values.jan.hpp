@@ -40,7 +40,7 @@ struct Shape {
 
     enum class Case : std::uint8_t { Rect, Circle, Empty };
 
-    std::variant<Rect, Circle, Empty> value;
+    janus::Variant<Rect, Circle, Empty> value;
 
     friend bool operator==(Shape const&, Shape const&) = default;
 };
@@ -83,7 +83,7 @@ struct Tree {
 
     enum class Case : std::uint8_t { Leaf, Node, Nil };
 
-    std::variant<Leaf, Node, Nil> value;
+    janus::Variant<Leaf, Node, Nil> value;
 
     friend bool operator==(Tree const&, Tree const&) = default;
 };
@@ -105,7 +105,7 @@ struct CalcError {
 
     enum class Case : std::uint8_t { DivByZero, Overflow };
 
-    std::variant<DivByZero, Overflow> value;
+    janus::Variant<DivByZero, Overflow> value;
 
     friend bool operator==(CalcError const&, CalcError const&) = default;
 };
@@ -131,7 +131,7 @@ struct WideError {
 
     enum class Case : std::uint8_t { DivByZero, Overflow, Other };
 
-    std::variant<DivByZero, Overflow, Other> value;
+    janus::Variant<DivByZero, Overflow, Other> value;
 
     friend bool operator==(WideError const&, WideError const&) = default;
 };

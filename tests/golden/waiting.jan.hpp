@@ -62,7 +62,7 @@ struct BoxMsg {
 
     enum class Case : std::uint8_t { put, get, swap, check, note, quit };
 
-    std::variant<put, get, swap, check, note, quit> value;
+    janus::Variant<put, get, swap, check, note, quit> value;
 
     friend bool operator==(BoxMsg const&, BoxMsg const&) = default;
 };
@@ -84,7 +84,7 @@ struct BoxError {
 
     enum class Case : std::uint8_t { Empty, TooBig };
 
-    std::variant<Empty, TooBig> value;
+    janus::Variant<Empty, TooBig> value;
 
     friend bool operator==(BoxError const&, BoxError const&) = default;
 };

@@ -8,13 +8,13 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
-#include <variant>
 
 #include <janus/error.hpp>
 #include <janus/values/ask_error.hpp>
 #include <janus/values/forward.hpp>
 #include <janus/values/panic.hpp>
 #include <janus/values/unit.hpp>
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
@@ -101,31 +101,30 @@ public:
     explicit operator bool() const { return is_ok(); }
 
     // The value; the caller has established that it is there.
-    value_type& operator*() & { return *std::get_if<0>(&content_); }
-    value_type const& operator*() const& { return *std::get_if<0>(&content_); }
-    value_type&& operator*() && { return std::move(*std::get_if<0>(&content_)); }
-    value_type* operator->() { return std::get_if<0>(&content_); }
-    value_type const* operator->() const { return std::get_if<0>(&content_); }
+    value_type& operator*() & { return *held(); }
+    value_type const& operator*() const& { return *held(); }
+    value_type&& operator*() && { return std::move(*held()); }
+    value_type* operator->() { return held(); }
+    value_type const* operator->() const { return held(); }
     // Panics with P005 if there is none.
     E& error(std::source_location at = std::source_location::current()) &
     {
-        return require_error(at), std::get_if<1>(&content_)->error;
+        return require_error(at), failed()->error;
     }
     E const& error(std::source_location at = std::source_location::current()) const&
     {
-        return require_error(at), std::get_if<1>(&content_)->error;
+        return require_error(at), failed()->error;
     }
     E&& error(std::source_location at = std::source_location::current()) &&
     {
-        return require_error(at), std::move(std::get_if<1>(&content_)->error);
+        return require_error(at), std::move(failed()->error);
     }
-    std::source_location where() const { return std::get_if<1>(&content_)->where; }
-    Failure<E> const& failure() const& { return *std::get_if<1>(&content_); }
+    std::source_location where() const { return failed()->where; }
+    Failure<E> const& failure() const& { return *failed(); }
     Failure<E>&& failure(std::source_location here = std::source_location::current()) &&
     {
-        Failure<E>& failed = *std::get_if<1>(&content_);
-        failed.where = detail::place_in_program(failed.where, here, __FILE__);
-        return std::move(failed);
+        failed()->where = detail::place_in_program(where(), here, __FILE__);
+        return std::move(*failed());
     }
 
     value_type unwrap(std::source_location at = std::source_location::current()) const&
@@ -153,6 +152,15 @@ public:
     }
 
 private:
+    value_type* held() const
+    {
+        return static_cast<value_type*>(const_cast<void*>(content_.data()));
+    }
+    Failure<E>* failed() const
+    {
+        return static_cast<Failure<E>*>(const_cast<void*>(content_.data()));
+    }
+
     void require(std::source_location at) const
     {
         if (is_error()) [[unlikely]] {
@@ -167,7 +175,7 @@ private:
         }
     }
 
-    std::variant<value_type, Failure<E>> content_;
+    Variant<value_type, Failure<E>> content_;
 };
 
 // Janus's `void.ok()` where the type is not known from the context.

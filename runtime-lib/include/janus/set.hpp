@@ -62,7 +62,7 @@ public:
             return false;
         }
         T const held(element);
-        return table_.own().remove(held).has_value();
+        return table_.own().remove(held).is_some();
     }
     void clear() { table_ = {}; }
 

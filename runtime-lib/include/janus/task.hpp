@@ -5,12 +5,12 @@
 
 #include <coroutine>
 #include <exception>
-#include <optional>
 #include <type_traits>
 #include <utility>
 
 #include <janus/detail/memory/memory_pool.hpp>
 #include <janus/detail/scheduler/current.hpp>
+#include <janus/option.hpp>
 #include <janus/values/unit.hpp>
 
 namespace janus {
@@ -46,7 +46,7 @@ struct TaskPromiseBase : Pooled {
 };
 
 template <class T> struct TaskPromise : TaskPromiseBase {
-    std::optional<T> value;
+    Option<T> value;
 
     Task<T> get_return_object();
     // By value: a result made from an error notes the place of the `co_return`.

@@ -2,11 +2,11 @@
 // Types in the shape the transpiler writes, for the tests of the values.
 
 #include <array>
-#include <variant>
 
 #include <boost/core/nvp.hpp>
 
 #include <janus/values.hpp>
+#include <janus/values/variant.hpp>
 
 namespace sample {
 
@@ -45,7 +45,7 @@ struct Shape {
         friend bool operator==(Empty const&, Empty const&) = default;
     };
     enum class Case : std::uint8_t { Rect, Circle, Empty };
-    std::variant<Rect, Circle, Empty> value;
+    janus::Variant<Rect, Circle, Empty> value;
 
     friend bool operator==(Shape const&, Shape const&) = default;
 };
@@ -63,7 +63,7 @@ struct CalcError {
         }
     };
     enum class Case : std::uint8_t { DivByZero, Other };
-    std::variant<DivByZero, Other> value;
+    janus::Variant<DivByZero, Other> value;
 
     friend bool operator==(CalcError const&, CalcError const&) = default;
 };

@@ -6,12 +6,12 @@
 #include <array>
 #include <cstdint>
 #include <string_view>
-#include <variant>
 
 #include <boost/core/nvp.hpp>
 
 #include <janus/string.hpp>
 #include <janus/values/type_info.hpp>
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
@@ -90,9 +90,8 @@ struct AskError {
         Failed
     };
 
-    std::variant<Timeout, ActorDead, ActorCrashed, Restarting, Unhandled, NoReply, MailboxFull,
-                 Deadlock, Cancelled, NoCapableNode, ActiveElsewhere, NodeLost, StorageFailed,
-                 Failed>
+    Variant<Timeout, ActorDead, ActorCrashed, Restarting, Unhandled, NoReply, MailboxFull, Deadlock,
+            Cancelled, NoCapableNode, ActiveElsewhere, NodeLost, StorageFailed, Failed>
         value;
 
     friend bool operator==(AskError const&, AskError const&) = default;

@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <source_location>
 #include <string_view>
-#include <variant>
 
 #include <janus/values/type_info.hpp>
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
@@ -20,7 +20,7 @@ struct ChannelError {
 
     enum class Case : std::uint8_t { ChannelClosed };
 
-    std::variant<ChannelClosed> value;
+    Variant<ChannelClosed> value;
 
     friend bool operator==(ChannelError const&, ChannelError const&) = default;
 };

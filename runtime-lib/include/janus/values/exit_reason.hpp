@@ -6,12 +6,12 @@
 #include <array>
 #include <cstdint>
 #include <string_view>
-#include <variant>
 
 #include <boost/core/nvp.hpp>
 
 #include <janus/string.hpp>
 #include <janus/values/type_info.hpp>
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
@@ -42,7 +42,7 @@ struct ExitReason {
 
     enum class Case : std::uint8_t { normal, shutdown, killed, error, panic, noproc, pledge };
 
-    std::variant<normal, shutdown, killed, error, panic, noproc, pledge> value;
+    Variant<normal, shutdown, killed, error, panic, noproc, pledge> value;
 
     // Everything but `normal` and `shutdown`.
     bool is_abnormal() const

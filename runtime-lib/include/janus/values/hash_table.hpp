@@ -5,11 +5,11 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <stdexcept>
 #include <utility>
 #include <vector>
 
+#include <janus/option.hpp>
 #include <janus/values/hash.hpp>
 
 namespace janus::detail {
@@ -18,7 +18,7 @@ template <class Entry, class KeyOf> class HashTable {
 public:
     struct Slot {
         std::uint64_t hash;
-        std::optional<Entry> entry;
+        Option<Entry> entry;
     };
 
     std::size_t size() const { return size_; }
@@ -44,19 +44,20 @@ public:
         if ((slots_.size() + 1) * 4 > index_.size() * 3) {
             rebuild();
         }
-        slots_.push_back(Slot{hash, std::optional<Entry>(make())});
+        slots_.push_back(Slot{hash, Option<Entry>(make())});
         place(hash, slots_.size() - 1);
         ++size_;
         return {&*slots_.back().entry, true};
     }
 
-    template <class Key> std::optional<Entry> remove(Key const& key)
+    template <class Key> Option<Entry> remove(Key const& key)
     {
         std::size_t const at = position(key, hash_of(key));
         if (at == missing) {
-            return std::nullopt;
+            return none;
         }
-        std::optional<Entry> taken = std::exchange(slots_[at].entry, std::nullopt);
+        Option<Entry> taken = std::move(slots_[at].entry);
+        slots_[at].entry.reset();
         --size_;
         if (size_ == 0) {
             *this = HashTable();

@@ -5,12 +5,12 @@
 #include <array>
 #include <cstdint>
 #include <string_view>
-#include <variant>
 
 #include <boost/core/nvp.hpp>
 
 #include <janus/string.hpp>
 #include <janus/values/type_info.hpp>
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
@@ -47,8 +47,7 @@ struct IoError {
         Other
     };
 
-    std::variant<NotFound, Denied, AlreadyExists, IsDirectory, NotADirectory, NotEmpty, Closed,
-                 Other>
+    Variant<NotFound, Denied, AlreadyExists, IsDirectory, NotADirectory, NotEmpty, Closed, Other>
         value;
 
     // The error of a failed system call.

@@ -8,13 +8,13 @@
 #include <cstdint>
 #include <numbers>
 #include <string_view>
-#include <variant>
 
 #include <janus/list.hpp>
 #include <janus/option.hpp>
 #include <janus/result.hpp>
 #include <janus/values/checked.hpp>
 #include <janus/values/type_info.hpp>
+#include <janus/values/variant.hpp>
 #include <janus/values/wrapping.hpp>
 
 namespace janus {
@@ -124,7 +124,7 @@ struct ConvertError {
     };
     enum class Case : std::uint8_t { OutOfRange };
 
-    std::variant<OutOfRange> value;
+    Variant<OutOfRange> value;
 
     friend bool operator==(ConvertError const&, ConvertError const&) = default;
 };

@@ -5,9 +5,9 @@
 #include <array>
 #include <cstdint>
 #include <string_view>
-#include <variant>
 
 #include <janus/values/type_info.hpp>
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
@@ -23,7 +23,7 @@ struct ParseError {
     };
     enum class Case : std::uint8_t { Empty, Invalid, OutOfRange };
 
-    std::variant<Empty, Invalid, OutOfRange> value;
+    Variant<Empty, Invalid, OutOfRange> value;
 
     friend bool operator==(ParseError const&, ParseError const&) = default;
 };

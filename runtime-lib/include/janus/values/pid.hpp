@@ -13,8 +13,9 @@ namespace janus {
 
 struct Pid {
     std::uint32_t number = 0;
+    std::uint64_t node = 0; // that gave the number; 0 is this one
 
-    // `<17>`
+    // `<17>`, or `<2/17>` for an actor of node 2
     String to_text() const;
 
     friend bool operator==(Pid, Pid) = default;

@@ -3,11 +3,13 @@
 // cases, and which field of a message case is the reply. Generated code specialises `type_info` and
 // `reply_field`; hand-written types may do the same. Compile-time only; any thread may use it.
 
+#include <concepts>
 #include <cstdint>
 #include <string_view>
 #include <type_traits>
 #include <utility>
-#include <variant>
+
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
@@ -36,7 +38,7 @@ struct reply_field<Case> {
 // Chooses a function by a type that none of its arguments has.
 template <class T> struct TypeTag {};
 
-// A type with cases: `enum class Case` beside a `std::variant<…> value`.
+// A type with cases: `enum class Case` beside a `Variant<…> value`; a std::variant will do.
 template <class T>
 concept Sum = requires(T& sum)
 {
@@ -66,16 +68,19 @@ concept HasReplyField = requires
 
 namespace detail {
 
-template <class Case, class Variant> inline constexpr bool is_alternative = false;
-template <class Case, class... Cases>
-inline constexpr bool is_alternative<Case, std::variant<Cases...>> = (std::is_same_v<Case, Cases> ||
-                                                                      ...);
+// Of a Variant, or of the std::variant in a hand-written type.
+template <class V> struct CasesOf;
+template <template <class...> class V, class... Cases> struct CasesOf<V<Cases...>> {
+    static constexpr std::size_t count = sizeof...(Cases);
+    template <class Case> static constexpr bool has = Among<Case, Cases...>;
+    template <std::size_t index> using At = typename TypeAt<index, Cases...>::type;
+};
 
 } // namespace detail
 
 // `Case` is one of the cases of the sum type `T`.
 template <class Case, class T>
-concept CaseOf = Sum<T> && detail::is_alternative<Case, decltype(T::value)>;
+concept CaseOf = Sum<T> && detail::CasesOf<decltype(T::value)>::template has<Case>;
 
 // Which case a message, union or error holds. A moved-from value keeps its case.
 template <Sum T> constexpr typename T::Case which(T const& sum)
@@ -84,13 +89,18 @@ template <Sum T> constexpr typename T::Case which(T const& sum)
 }
 
 // The payload of a case that `which` has established; anything else is undefined.
-template <class Case, Sum T> constexpr Case& as(T& sum)
+template <class Case, class T> Case& as(T& sum)
 {
-    return *std::get_if<Case>(&sum.value);
+    if constexpr (requires { sum.value.data(); }) {
+        static_assert(detail::CasesOf<decltype(T::value)>::template has<Case>);
+        return *static_cast<Case*>(sum.value.data());
+    } else {
+        return *get_if<Case>(&sum.value);
+    }
 }
-template <class Case, Sum T> constexpr Case const& as(T const& sum)
+template <class Case, class T> Case const& as(T const& sum)
 {
-    return *std::get_if<Case>(&sum.value);
+    return janus::as<Case>(const_cast<T&>(sum));
 }
 
 // The name of the case a sum type holds.

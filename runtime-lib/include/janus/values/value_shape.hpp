@@ -9,7 +9,6 @@
 #include <tuple>
 #include <type_traits>
 #include <utility>
-#include <variant>
 
 #include <boost/core/nvp.hpp>
 
@@ -85,18 +84,18 @@ template <class T, class Function> void for_each_field(T const& record, Function
     }
 }
 
-template <class SumType, class Function, std::size_t... indexes>
-void visit_case(SumType& sum, Function& function, std::index_sequence<indexes...>)
+template <class SumType, class Function, template <class...> class V, class... Cases>
+void visit_case(SumType& sum, Function& function, V<Cases...> const& content)
 {
-    std::size_t const index = sum.value.index();
-    (void)((index == indexes ? (function(*std::get_if<indexes>(&sum.value)), true) : false) || ...);
+    std::size_t const index = content.index();
+    std::size_t i = 0;
+    (void)((i++ == index && (function(janus::as<Cases>(sum)), true)) || ...);
 }
 
 // Calls `function(payload)` with the case a sum type holds.
 template <class SumType, class Function> void visit_case(SumType& sum, Function function)
 {
-    constexpr std::size_t count = std::variant_size_v<std::remove_const_t<decltype(sum.value)>>;
-    visit_case(sum, function, std::make_index_sequence<count>{});
+    visit_case(sum, function, sum.value);
 }
 
 // The name of an enum's value, or nothing if it has none.

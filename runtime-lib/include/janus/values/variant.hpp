@@ -1,0 +1,168 @@
+#pragma once
+// Variant<Cases...>: one value of several types, as in every message, union, error and result. Its
+// layout and its names are those of std::variant, which took more than half of the time to compile
+// a module (decision 73). It always has a value: cases must move without throwing. As safe across
+// threads as its content is.
+
+#include <cstddef>
+#include <cstdint>
+#include <new>
+#include <type_traits>
+#include <utility>
+
+#include <janus/values/copy_traits.hpp>
+
+// g++ loses track of what is held, and warns of reading what is not.
+#pragma GCC diagnostic push
+#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
+#endif
+
+namespace janus {
+
+namespace detail {
+
+template <std::size_t index, class First, class... Others>
+struct TypeAt : TypeAt<index - 1, Others...> {};
+template <class First, class... Others> struct TypeAt<0, First, Others...> {
+    using type = First;
+};
+
+template <class T, class... Cases> consteval std::uint8_t index_among()
+{
+    std::uint8_t index = 0;
+    (void)((std::is_same_v<T, Cases> || (++index, false)) || ...);
+    return index;
+}
+
+template <class... Cases> consteval std::size_t largest_size()
+{
+    std::size_t size = 1;
+    ((size = sizeof(Cases) > size ? sizeof(Cases) : size), ...);
+    return size;
+}
+
+template <class T, class... Cases>
+concept Among = (std::is_same_v<T, Cases> || ...);
+
+} // namespace detail
+
+// Each operation is one function that folds over the cases, instead of some functions for each.
+template <class... Cases> class Variant {
+    static_assert(sizeof...(Cases) <= 256);
+    static constexpr bool is_trivial = (detail::CopiedAsBytes<Cases> && ...);
+    static constexpr bool can_copy = (detail::Copyable<Cases> && ...);
+
+public:
+    template <std::size_t index> using At = typename detail::TypeAt<index, Cases...>::type;
+
+    // clang-format off
+    template <class First = At<0>>
+        requires requires { First(); }
+    Variant() : index_(0) { ::new (data()) First(); }
+    template <class T, class Case = std::remove_cvref_t<T>>
+        requires detail::Among<Case, Cases...>
+    Variant(T&& content) : index_(detail::index_among<Case, Cases...>())
+    {
+        ::new (data()) Case(static_cast<T&&>(content));
+    }
+    template <std::size_t index, class T>
+    Variant(std::in_place_index_t<index>, T&& content) : index_(index)
+    {
+        ::new (data()) At<index>(static_cast<T&&>(content));
+    }
+
+    // All five twice: g++ 12 counts a member that has no twin even if its constraint is false.
+    Variant(Variant const&) requires is_trivial = default;
+    Variant(Variant&&) requires is_trivial = default;
+    Variant& operator=(Variant const&) requires is_trivial = default;
+    Variant& operator=(Variant&&) requires is_trivial = default;
+    ~Variant() requires is_trivial = default;
+
+    Variant(Variant const& other) requires(!is_trivial && can_copy) : index_(other.index_)
+    {
+        void const* const from = other.data();
+        unsigned i = 0;
+        (void)((i++ == other.index_ &&
+                (::new (data()) Cases(*static_cast<Cases const*>(from)), true)) || ...);
+    }
+    Variant(Variant&& other) noexcept requires(!is_trivial) : index_(other.index_)
+    {
+        void* const from = other.data();
+        unsigned const held = index_;
+        unsigned i = 0;
+        (void)((i++ == held &&
+                (::new (data()) Cases(std::move(*static_cast<Cases*>(from))), true)) || ...);
+    }
+    Variant& operator=(Variant const& other) requires(!is_trivial && can_copy)
+    {
+        return *this = Variant(other);
+    }
+    Variant& operator=(Variant&& other) noexcept requires(!is_trivial)
+    {
+        Variant taken(std::move(other)); // it may be a part of the old content
+        this->~Variant();
+        return *::new (this) Variant(std::move(taken));
+    }
+    ~Variant() requires(!is_trivial)
+    {
+        unsigned const held = index_;
+        unsigned i = 0;
+        (void)((i++ == held && (static_cast<Cases*>(data())->~Cases(), true)) || ...);
+    }
+        // clang-format on
+
+        std::size_t index() const noexcept
+        {
+            return index_;
+        }
+        // Where the case lies that `index` names.
+        void* data() noexcept
+        {
+            return bytes_;
+        }
+        void const* data() const noexcept
+        {
+            return bytes_;
+        }
+
+        friend bool operator==(Variant const& a, Variant const& b)
+        {
+            unsigned i = 0;
+            return a.index_ == b.index_ &&
+                   ((i++ == a.index_ && *static_cast<Cases const*>(a.data()) ==
+                                            *static_cast<Cases const*>(b.data())) ||
+                    ...);
+        }
+
+    private:
+        alignas(Cases...) unsigned char bytes_[detail::largest_size<Cases...>()];
+        std::uint8_t index_;
+};
+
+// The case that `index()` has established; anything else is undefined.
+template <std::size_t index, class... Cases> auto& get(Variant<Cases...>& variant)
+{
+    return *static_cast<typename detail::TypeAt<index, Cases...>::type*>(variant.data());
+}
+template <std::size_t index, class... Cases> auto const& get(Variant<Cases...> const& variant)
+{
+    return get<index>(const_cast<Variant<Cases...>&>(variant));
+}
+
+// Null if it holds another case.
+template <class Case, class... Cases> Case* get_if(Variant<Cases...>* variant)
+{
+    static_assert(detail::Among<Case, Cases...>);
+    return variant->index() == detail::index_among<Case, Cases...>()
+               ? static_cast<Case*>(variant->data())
+               : nullptr;
+}
+template <class Case, class... Cases> Case const* get_if(Variant<Cases...> const* variant)
+{
+    return get_if<Case>(const_cast<Variant<Cases...>*>(variant));
+}
+
+} // namespace janus
+
+#pragma GCC diagnostic pop
