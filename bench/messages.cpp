@@ -24,7 +24,7 @@ struct BallMsg {
     };
 
     enum class Case : std::uint8_t { Start, Ball, Add, Sum };
-    std::variant<Start, Ball, Add, Sum> value;
+    janus::Variant<Start, Ball, Add, Sum> value;
 };
 
 class Player {

@@ -22,7 +22,7 @@ struct EventMsg {
     };
 
     enum class Case : std::uint8_t { Happened };
-    std::variant<Happened> value;
+    janus::Variant<Happened> value;
 };
 
 class Receiver {

@@ -84,10 +84,7 @@ void simulate(benchmark::State& state)
     for (auto _ : state) {
         janus::detail::ManualClock clock;
         janus::detail::SimEvents events;
-        janus::detail::Timeline timeline(clock);
-        janus::detail::SimFaults faults(timeline, seed, {});
-        janus::detail::SimExecutor executor(clock, timeline, events, seed, {},
-                                            {600'000, 1'000'000'000});
+        janus::detail::SimExecutor executor(clock, seed, {}, {}, &events);
         janus::detail::SeededRandom random(seed);
         janus::Options options;
         options.store = "memory";

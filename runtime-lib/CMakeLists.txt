@@ -10,7 +10,8 @@ endif()
 add_library(janus_runtime STATIC ${sources})
 add_library(janus::runtime ALIAS janus_runtime)
 janus_own_target(janus_runtime)
-janus_precompile(janus_runtime <atomic> <chrono> <coroutine>)
+# g++ 12 would forget the pragmas in ours.
+janus_precompile(janus_runtime <chrono> "$<$<CXX_COMPILER_ID:Clang>:<janus/values.hpp$<ANGLE-R>>")
 set_target_properties(janus_runtime PROPERTIES
   EXPORT_NAME runtime
   POSITION_INDEPENDENT_CODE ON)
@@ -43,7 +44,7 @@ set(libraries SQLite::SQLite3 fmt::fmt)
 target_link_libraries(janus_runtime
   PUBLIC Boost::headers Threads::Threads
   PRIVATE ${libraries} ${JANUS_BACKTRACE_LIBRARY} ${CMAKE_DL_LIBS}
-    $<BUILD_INTERFACE:CLI11::CLI11> $<BUILD_INTERFACE:spdlog::spdlog_header_only>)
+    $<BUILD_INTERFACE:CLI11::CLI11>)
 if(JANUS_BACKTRACE_LIBRARY)
   target_include_directories(janus_runtime PRIVATE "${JANUS_BACKTRACE_INCLUDE}")
   target_compile_definitions(janus_runtime PRIVATE JANUS_HAS_LIBBACKTRACE=1)

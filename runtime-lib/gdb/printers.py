@@ -51,16 +51,15 @@ def janus_not_made():
 
 
 def janus_optional(optional):
-    """The content of a std::optional; None without."""
-    payload = optional["_M_payload"]
-    return payload["_M_payload"]["_M_value"] if payload["_M_engaged"] else None
+    """The content of an Option; None without."""
+    return optional["value_"] if optional["is_some_"] else None
 
 
 def janus_variant(variant):
-    """The number of the alternative that a std::variant holds, and its value."""
-    number = int(variant["_M_index"])
+    """The number of the alternative that a Variant holds, and its value."""
+    number = int(variant["index_"])
     wanted = variant.type.strip_typedefs().template_argument(number)
-    return number, variant["_M_u"].address.cast(wanted.pointer()).dereference()
+    return number, variant["bytes_"].address.cast(wanted.pointer()).dereference()
 
 
 def janus_tuple(values):
@@ -170,7 +169,7 @@ def janus_double_ended(value):
 
 
 def janus_option(value):
-    content = janus_optional(value["value_"])
+    content = janus_optional(value)
     return JanusValue("null" if content is None else content)
 
 
@@ -218,6 +217,11 @@ def janus_actor(cell):
     kind = janus_held(cell["kind"])
     name = janus_shown_name(janus_text(kind["name"])) if kind else ""
     return name or "task", f"<{int(janus_held(cell['number']))}>"
+
+
+def janus_pid(value):
+    node, number = int(value["node"]), int(value["number"])
+    return JanusValue(f"<{node}/{number}>" if node else f"<{number}>")
 
 
 def janus_reference(value):
@@ -283,7 +287,7 @@ janus_printers = {
     "janus::Reply": janus_reply,
     "janus::Channel": janus_channel,
     "janus::Nursery": lambda value: JanusValue("Nursery"),
-    "janus::Pid": lambda value: JanusValue(f"<{int(value['number'])}>"),
+    "janus::Pid": janus_pid,
     "janus::Duration": lambda value: JanusValue(f"{int(value['nanoseconds_']) / 1e6:g} ms"),
     "janus::OneOf": janus_sum,
 }
@@ -304,7 +308,7 @@ def janus_printer(value):
             fields = kind.fields()
             if len(fields) != 1 or fields[0].name != "value":
                 return None
-            if not str(fields[0].type.strip_typedefs()).startswith("std::variant<"):
+            if not str(fields[0].type.strip_typedefs()).startswith("janus::Variant<"):
                 return None
             show = janus_sum
         if value.type.strip_typedefs().code != gdb.TYPE_CODE_STRUCT:

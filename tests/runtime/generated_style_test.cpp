@@ -35,7 +35,7 @@ struct CounterMsg {
 
     enum class Case : std::uint8_t { increment, get, fail };
 
-    std::variant<increment, get, fail> value;
+    janus::Variant<increment, get, fail> value;
 
     friend bool operator==(CounterMsg const&, CounterMsg const&) = default;
 };
@@ -145,7 +145,7 @@ struct ChatMsg {
 
     enum class Case : std::uint8_t { Join, Send, history, Slow };
 
-    std::variant<Join, Send, history, Slow> value;
+    janus::Variant<Join, Send, history, Slow> value;
 };
 
 class ChatRoom {

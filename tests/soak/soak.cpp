@@ -22,7 +22,7 @@
 
 #include "hands.hpp"
 #include "message/runtime.hpp"
-#include "sim/deterministic_executor.hpp"
+#include "sim/seeded_random.hpp"
 #include "thread_sanitizer.hpp"
 
 namespace soak {

@@ -115,11 +115,11 @@ private:
     template <class P> static detail::Envelope* make(P&& payload)
     {
         if constexpr (detail::is_one_of<std::remove_cvref_t<P>>::value) {
-            return std::visit(
-                [](auto const& message) {
-                    return detail::make_envelope<std::remove_cvref_t<decltype(message)>>(message);
-                },
-                payload.value);
+            detail::Envelope* envelope = nullptr;
+            detail::visit_case(payload, [&]<class One>(One const& message) {
+                envelope = detail::make_envelope<One>(message);
+            });
+            return envelope;
         } else {
             return detail::make_envelope<Protocol<P>>(std::forward<P>(payload));
         }
@@ -152,6 +152,6 @@ private:
 template <class M> struct std::hash<janus::ActorRef<M>> {
     std::size_t operator()(janus::ActorRef<M> const& actor) const noexcept
     {
-        return std::hash<janus::Pid>()(actor.id());
+        return std::hash<std::uint32_t>()(actor.address().number);
     }
 };

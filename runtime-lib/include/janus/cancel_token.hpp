@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <memory>
 #include <string_view>
-#include <variant>
 
 #include <janus/option.hpp>
 #include <janus/result.hpp>
@@ -15,6 +14,7 @@
 #include <janus/values/function.hpp>
 #include <janus/values/time_values.hpp>
 #include <janus/values/type_info.hpp>
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
@@ -35,7 +35,7 @@ struct CancellationError {
 
     enum class Case : std::uint8_t { Cancelled, Timeout, ParentCancelled };
 
-    std::variant<Cancelled, Timeout, ParentCancelled> value;
+    Variant<Cancelled, Timeout, ParentCancelled> value;
 
     friend bool operator==(CancellationError const&, CancellationError const&) = default;
 };

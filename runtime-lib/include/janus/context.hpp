@@ -8,7 +8,6 @@
 #include <cstdint>
 #include <memory>
 #include <string_view>
-#include <variant>
 
 #include <janus/cancel_token.hpp>
 #include <janus/list.hpp>
@@ -16,6 +15,7 @@
 #include <janus/string.hpp>
 #include <janus/values/time_values.hpp>
 #include <janus/values/type_info.hpp>
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
@@ -28,7 +28,7 @@ struct CapabilityError {
 
     enum class Case : std::uint8_t { CapabilityDenied };
 
-    std::variant<CapabilityDenied> value;
+    Variant<CapabilityDenied> value;
 
     friend bool operator==(CapabilityError const&, CapabilityError const&) = default;
 };

@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <memory>
 #include <string_view>
-#include <variant>
 
 #include <boost/core/nvp.hpp>
 
@@ -20,6 +19,7 @@
 #include <janus/task.hpp>
 #include <janus/values/function.hpp>
 #include <janus/values/type_info.hpp>
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
@@ -52,7 +52,7 @@ struct HttpError {
         Failed
     };
 
-    std::variant<BadUrl, Unreachable, Timeout, AddressInUse, not_simulable, Failed> value;
+    Variant<BadUrl, Unreachable, Timeout, AddressInUse, not_simulable, Failed> value;
 
     friend bool operator==(HttpError const&, HttpError const&) = default;
 };

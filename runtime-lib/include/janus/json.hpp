@@ -10,7 +10,6 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include <variant>
 
 #include <boost/core/nvp.hpp>
 
@@ -22,6 +21,7 @@
 #include <janus/values/text.hpp>
 #include <janus/values/type_info.hpp>
 #include <janus/values/value_shape.hpp>
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
@@ -39,7 +39,7 @@ struct JsonError {
     };
     enum class Case : std::uint8_t { Syntax };
 
-    std::variant<Syntax> value;
+    Variant<Syntax> value;
 
     friend bool operator==(JsonError const&, JsonError const&) = default;
 };

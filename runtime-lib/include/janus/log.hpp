@@ -42,7 +42,8 @@ inline void error(std::string_view message, Fields fields = {})
     write(LogLevel::error, message, fields);
 }
 
-// Lines below this level are dropped.
+// Lines below this level are dropped: those of the calling actor's node, or, called on another
+// thread, those written outside of any node.
 void set_level(LogLevel lowest);
 
 } // namespace janus::log

@@ -8,7 +8,6 @@
 #include <coroutine>
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <type_traits>
 #include <utility>
 
@@ -180,7 +179,7 @@ public:
 private:
     // A message of one of several protocols is another type than what lies in the envelope.
     static constexpr bool opens_in_place = !detail::is_one_of<M>::value;
-    using Opened = std::conditional_t<opens_in_place, detail::Envelope*, std::optional<M>>;
+    using Opened = std::conditional_t<opens_in_place, detail::Envelope*, Option<M>>;
 
     M& open(detail::Envelope* envelope)
     {

@@ -10,7 +10,6 @@
 #include <array>
 #include <cstdint>
 #include <string_view>
-#include <variant>
 
 #include <boost/core/nvp.hpp>
 
@@ -20,6 +19,7 @@
 #include <janus/list.hpp>
 #include <janus/string.hpp>
 #include <janus/values/type_info.hpp>
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
@@ -48,7 +48,7 @@ struct OsOutput {
     };
 
     enum class Case : std::uint8_t { Output, Errors, Ended };
-    std::variant<Output, Errors, Ended> value;
+    Variant<Output, Errors, Ended> value;
 };
 
 // The messages that the child takes.
@@ -72,7 +72,7 @@ struct OsProcess {
     };
 
     enum class Case : std::uint8_t { Write, Subscribe, CloseInput };
-    std::variant<Write, Subscribe, CloseInput> value;
+    Variant<Write, Subscribe, CloseInput> value;
 };
 
 template <> struct type_info<OsOutput> {

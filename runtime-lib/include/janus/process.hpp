@@ -36,11 +36,4 @@ std::int32_t time_year_from_timestamp(std::int64_t seconds);
 std::int32_t time_is_leap_year(std::int32_t year);
 std::int32_t time_days_in_month(std::int32_t year, std::int32_t month);
 
-namespace detail {
-
-// Called once, before any actor runs.
-void set_arguments(List<String> arguments);
-
-} // namespace detail
-
 } // namespace janus

@@ -47,7 +47,10 @@ public:
         grain_sleeps,    // though it is not long idle
         commit_is_late,  // a write or a read of the store takes a while
         outcome_unknown, // the store does not say whether it has written
-        commit_refused
+        commit_refused,
+        // Not legal: planted by tests, to see that a simulation finds such bugs.
+        bug_answers_twice,
+        bug_forgets_monitor
     };
 
     virtual ~Faults() = default;
@@ -72,6 +75,7 @@ public:
 namespace detail {
 
 class FileSystem;
+class Net;
 
 struct Runnable;
 class Scheduler;
@@ -92,8 +96,8 @@ public:
 
 // Null members mean the real thing. With an executor the system starts no threads and time stands
 // still unless the executor moves the clock. Without a tracer nothing is traced, without faults
-// there are none but real ones. All must outlive
-// the system; a process may hold several, each with its own.
+// there are none but real ones. All must outlive the system; a process may hold several, each with
+// its own.
 struct Seams {
     Clock* clock = nullptr;
     Random* random = nullptr;
@@ -104,6 +108,7 @@ struct Seams {
     Output* output = nullptr;
     detail::FileSystem* files = nullptr;
     Stores* stores = nullptr;
+    detail::Net* net = nullptr; // to other nodes; without one it stays alone
 };
 
 } // namespace janus

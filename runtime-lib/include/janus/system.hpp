@@ -1,5 +1,5 @@
 #pragma once
-// ActorSystem: the actors of a process, for hand-written C++. It starts its threads when it is made
+// ActorSystem: the actors of one node, for hand-written C++. It starts its threads when it is made
 // and stops every actor in reverse order of starting when it is stopped or destroyed. All members
 // may be called on any thread that is not one of its own.
 

@@ -26,7 +26,7 @@ struct Frame {
     std::string place;
 };
 
-// Without parameters and what compilers add: `shop::Till::on_Pay`.
+// Without types and what compilers add: `shop::Till::on_Pay`.
 std::string readable(char const* symbol)
 {
     int status = 0;
@@ -37,14 +37,28 @@ std::string readable(char const* symbol)
     for (std::size_t at = name.find(unnamed); at != std::string::npos; at = name.find(unnamed)) {
         name.replace(at, unnamed.size() + 2, "");
     }
-    return name.substr(0, name.find('('));
+    std::string plain;
+    int depth = 0;
+    for (char const letter : name.substr(name.starts_with("decltype(auto) ") ? 15 : 0)) {
+        depth += letter == '<' ? 1 : 0;
+        if (depth == 0 && letter == '(') {
+            break;
+        }
+        if (depth == 0 && letter == ' ' && !plain.ends_with("operator")) {
+            plain.clear(); // that was the result type of a template
+        } else if (depth == 0) {
+            plain += letter;
+        }
+        depth -= letter == '>' && depth > 0 ? 1 : 0;
+    }
+    return plain;
 }
 
 // The runtime's own, the library's, and how a thread begins.
 bool is_machinery(std::string const& function)
 {
-    constexpr std::array<std::string_view, 7> beginnings{
-        "janus::", "std::", "_", "void std::", "void janus::", "start_thread", "clone"};
+    constexpr std::array<std::string_view, 5> beginnings{"janus::", "std::", "_", "start_thread",
+                                                         "clone"};
     for (std::string_view const beginning : beginnings) {
         if (function.starts_with(beginning)) {
             return true;
@@ -100,8 +114,9 @@ std::vector<Frame> frames_of(void* address)
     if (frames.empty()) {
         return symbols;
     }
-    // Those before the last are inlined in it; only that one is the symbol.
-    if (frames.back().function.empty() && !symbols.empty()) {
+    // Those before the last are inlined in it; only that one is the symbol. Its name is
+    // complete also where the debug information has lines only.
+    if (!symbols.empty()) {
         frames.back().function = symbols.front().function;
     }
     return frames;

@@ -32,7 +32,7 @@ std::string refusal_text(Error const& refusal)
 {
     auto const* const error = refusal.as<AskError>();
     auto const* const elsewhere =
-        error == nullptr ? nullptr : std::get_if<AskError::ActiveElsewhere>(&error->value);
+        error == nullptr ? nullptr : get_if<AskError::ActiveElsewhere>(&error->value);
     if (elsewhere != nullptr) {
         return "it is active in process " + std::to_string(elsewhere->process);
     }

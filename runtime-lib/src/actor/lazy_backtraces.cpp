@@ -12,7 +12,7 @@ namespace janus::detail {
 
 namespace {
 
-class LateBacktraces {
+class LazyBacktraces {
 public:
     struct Entry {
         Log* log;
@@ -68,10 +68,10 @@ private:
     std::unique_ptr<WorkThread> thread_; // from the first one on
 };
 
-LateBacktraces& late_backtraces()
+LazyBacktraces& lazy_backtraces()
 {
     // Never destroyed: see `finish_backtraces`.
-    static LateBacktraces* const all = new LateBacktraces;
+    static LazyBacktraces* const all = new LazyBacktraces;
     return *all;
 }
 
@@ -79,12 +79,12 @@ LateBacktraces& late_backtraces()
 
 void write_backtrace_soon(Log& log, std::string heading, std::vector<void*> addresses)
 {
-    late_backtraces().add({&log, std::move(heading), std::move(addresses)});
+    lazy_backtraces().add({&log, std::move(heading), std::move(addresses)});
 }
 
 void finish_backtraces()
 {
-    late_backtraces().finish();
+    lazy_backtraces().finish();
 }
 
 } // namespace janus::detail

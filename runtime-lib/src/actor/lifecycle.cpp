@@ -173,9 +173,8 @@ void drain(Cell& cell) noexcept
 
 namespace {
 
-Cell& fresh_cell(Runtime& runtime, Phase phase)
+Cell& reset_cell(Cell& cell, Phase phase)
 {
-    Cell& cell = runtime.allocate_cell();
     set_phase(cell, phase);
     cell.kind.store(&unknown_kind, std::memory_order_relaxed);
     cell.restart_due.store(0, std::memory_order_relaxed);
@@ -190,7 +189,12 @@ Cell& fresh_cell(Runtime& runtime, Phase phase)
 
 Cell& open_cell(Runtime& runtime)
 {
-    Cell& cell = fresh_cell(runtime, Phase::starting);
+    return open_cell(runtime.allocate_cell());
+}
+
+Cell& open_cell(Cell& cell)
+{
+    reset_cell(cell, Phase::starting);
     cell.signals.store(nullptr, std::memory_order_release);
     cell.inbox.store(0, std::memory_order_release);
     return cell;
@@ -198,7 +202,7 @@ Cell& open_cell(Runtime& runtime)
 
 Cell& open_down_cell(Runtime& runtime, Address supervisor)
 {
-    Cell& cell = fresh_cell(runtime, Phase::down);
+    Cell& cell = reset_cell(runtime.allocate_cell(), Phase::down);
     cell.owner.store(Owner::supervisor, std::memory_order_relaxed);
     extras_of(cell).supervisor = supervisor;
     cell.signals.store(nullptr, std::memory_order_release);

@@ -14,6 +14,7 @@ enum class Turn : bool { over, goes_on };
 
 // A new cell, open for messages, in its first phase.
 Cell& open_cell(Runtime& runtime);
+Cell& open_cell(Cell& allocated);
 
 // A new cell that belongs to a supervisor; it keeps its messages until it is started.
 Cell& open_down_cell(Runtime& runtime, Address supervisor);

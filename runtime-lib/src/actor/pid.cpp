@@ -6,7 +6,8 @@ namespace janus {
 
 String Pid::to_text() const
 {
-    return String('<' + std::to_string(number) + '>');
+    std::string const home = node == 0 ? std::string() : std::to_string(node) + '/';
+    return String('<' + home + std::to_string(number) + '>');
 }
 
 } // namespace janus

@@ -1,6 +1,7 @@
 #include <janus/detail/message/address.hpp>
 
 #include "message/grain_directory.hpp"
+#include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -12,10 +13,9 @@ bool is_alive(Address address) noexcept
     }
     if (address.cell->generation.load(std::memory_order_acquire) != address.generation) {
         // Whether an actor on another node has ended, only that node knows.
-        bool const is_elsewhere =
-            address.cell->owner.load(std::memory_order_relaxed) == Owner::peer &&
-            address.cell->phase.load(std::memory_order_relaxed) <= Phase::running;
-        return address.is_grain() || is_elsewhere;
+        return address.is_grain() ||
+               (is_elsewhere(address) &&
+                address.cell->phase.load(std::memory_order_relaxed) <= Phase::running);
     }
     return (address.cell->inbox.load(std::memory_order_acquire) & closed) == 0;
 }
@@ -28,7 +28,9 @@ Address present_address(Address grain, bool for_message) noexcept
 
 Pid pid_of(Address address) noexcept
 {
-    return Pid{address.number};
+    // Each node numbers the grains it knows by itself, since they move.
+    bool const is_foreign = is_elsewhere(address) && !address.is_grain();
+    return Pid{address.number, is_foreign ? address.cell->runtime->nodes->home_of(address) : 0};
 }
 
 } // namespace janus::detail

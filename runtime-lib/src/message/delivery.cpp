@@ -13,6 +13,7 @@
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/inbox_level.hpp"
+#include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "message/surplus.hpp"
@@ -109,11 +110,6 @@ Delivery deliver_there(Address to, Envelope* envelope, Limit limit) noexcept
     envelope->generation = to.generation;
     count_in(*to.cell, *envelope);
     return push(*to.cell, envelope, limit);
-}
-
-bool is_elsewhere(Address to) noexcept
-{
-    return to.cell != nullptr && to.cell->owner.load(std::memory_order_relaxed) == Owner::peer;
 }
 
 Delivery send_to_peer(Address to, Envelope* envelope) noexcept

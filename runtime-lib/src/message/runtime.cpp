@@ -42,6 +42,7 @@ Runtime::~Runtime()
     for (Cell* const cell : cells_) {
         life_.abandon(*cell);
     }
+    variables.clear();
     close_timers();
     hide_from_debugger(*this);
     for (Cell* const cell : cells_) {
@@ -125,6 +126,16 @@ Cell& Runtime::allocate_cell()
     cell->number.store(next_number_.fetch_add(1, std::memory_order_relaxed),
                        std::memory_order_relaxed);
     return *cell;
+}
+
+Cell& Runtime::allocate_unused_cell()
+{
+    LockGuard guard(cells_lock_);
+    Cell& cell = *cells_.emplace_back(&take_cell());
+    cell.link = nullptr;
+    cell.runtime = this;
+    cell.number.store(new_number(), std::memory_order_relaxed);
+    return cell;
 }
 
 void Runtime::release_cell(Cell& cell) noexcept

@@ -13,8 +13,11 @@
 
 #include <janus/detail/message/answer_slot.hpp>
 #include <janus/detail/message/cell.hpp>
+#include <janus/list.hpp>
 #include <janus/seams.hpp>
+#include <janus/string.hpp>
 
+#include "message/node_variables.hpp"
 #include "scheduler/scheduler.hpp"
 #include "scheduler/strand.hpp"
 
@@ -23,6 +26,8 @@ namespace janus::detail {
 class ActorLife;
 class GrainDirectory;
 class NameRegistry;
+class NodeDirectory;
+class NodeNetwork;
 class Observer;
 class RootSupervisors;
 
@@ -41,6 +46,8 @@ public:
 
     // -- cells
     Cell& allocate_cell();
+    // One that no actor of this node ever had, so that no stale reference leads to it.
+    Cell& allocate_unused_cell();
     void release_cell(Cell& cell) noexcept;
     // Calls `visit` for each cell of this runtime, dead ones included.
     void for_each_cell(std::function<void(Cell&)> const& visit);
@@ -90,7 +97,15 @@ public:
     NameRegistry* names = nullptr;
     GrainDirectory* grains = nullptr;
     RootSupervisors* root_supervisors = nullptr;
+    NodeDirectory* nodes = nullptr; // null: it is alone
+    List<String> arguments;
+    std::atomic<LogLevel> log_level{LogLevel::info}; // of janus::log
 
+    // Started by its first user, under the lock: most programs need neither it nor its code.
+    std::shared_ptr<NodeNetwork> network;
+    Lock network_lock;
+
+    NodeVariables variables;
     // Of `main` and of everybody else who uses module-level variables.
     StrandRef const shared_variables{new Strand(*this)};
 

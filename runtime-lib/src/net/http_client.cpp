@@ -61,7 +61,7 @@ public:
 
     ClientExchange(Call call, Url url, bh::request<bh::string_body> request, std::int64_t timeout)
         : call_(std::move(call)), url_(std::move(url)), request_(std::move(request)),
-          resolver_(detail::network()), stream_(detail::network())
+          resolver_(call_->thread()->context()), stream_(call_->thread()->context())
     {
         stream_.expires_after(std::chrono::milliseconds(timeout));
     }

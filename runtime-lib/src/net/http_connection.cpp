@@ -247,7 +247,7 @@ HttpExchange::~HttpExchange()
         auto again =
             std::make_shared<HttpExchange>(std::move(connection_), std::move(request_), due);
         HttpListener& listener = again->connection_->listener();
-        asio::post(network(), [&listener, again = std::move(again)]() mutable {
+        listener.thread->post([&listener, again = std::move(again)]() mutable {
             listener.take_in(std::move(again));
         });
     }
@@ -262,7 +262,8 @@ HttpRequest HttpExchange::begin()
 // The connection ends on the network thread, whoever drops it.
 void HttpExchange::answer(HttpResponse response)
 {
-    asio::post(network(), [connection = std::move(connection_), response = std::move(response)] {
+    NetThread const& thread = *connection_->listener().thread;
+    thread.post([connection = std::move(connection_), response = std::move(response)] {
         connection->answer(response);
     });
 }

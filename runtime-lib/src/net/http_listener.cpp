@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <janus/log.hpp>
-
 #include "net/http_connection.hpp"
 
 namespace janus::detail {
@@ -64,8 +62,8 @@ void HttpListener::accepted(error_code error, Tcp::socket socket)
         error == boost::system::errc::too_many_files_open_in_system) {
         // To try again at once would fail again at once. The next tick does.
         if (!std::exchange(has_warned_, true)) {
-            log::warn("http: no more connections for now: " + error.message() +
-                      " (`ulimit -n` raises the limit)");
+            thread->warn("http: no more connections for now: " + error.message() +
+                         " (`ulimit -n` raises the limit)");
         }
         close_longest_idle();
         start_ticking();

@@ -42,7 +42,9 @@ public:
         return static_cast<std::uint64_t>(milliseconds / tick.count() + 1);
     }
 
-    explicit HttpListener(HttpLimits each) : limits(each) {}
+    HttpListener(std::shared_ptr<NetThread> on, HttpLimits each)
+        : thread(std::move(on)), limits(each)
+    {}
     HttpListener(HttpListener const&) = delete;
     HttpListener& operator=(HttpListener const&) = delete;
 
@@ -72,6 +74,7 @@ public:
     bool is_stopped() const { return stopped_; }
     std::uint64_t now() const { return now_; }
 
+    std::shared_ptr<NetThread> const thread;
     HttpLimits const limits;
     std::uint16_t port = 0;
 
@@ -86,8 +89,8 @@ private:
     void start_ticking();
     void tick_over();
 
-    boost::asio::ip::tcp::acceptor acceptor_{network()};
-    boost::asio::steady_timer clock_{network()};
+    boost::asio::ip::tcp::acceptor acceptor_{thread->context()};
+    boost::asio::steady_timer clock_{thread->context()};
     std::uint64_t now_ = 0;
     bool ticks_ = false;
     bool accepts_ = false;

@@ -24,7 +24,7 @@ struct HttpServer::State {
     State& operator=(State const&) = delete;
     ~State()
     {
-        boost::asio::post(detail::network(), [ended = listener] { ended->abandon(); });
+        listener->thread->post([ended = listener] { ended->abandon(); });
     }
 };
 
@@ -98,7 +98,7 @@ Task<> finish_soon(Nursery answering, Listener ending)
         co_await sleeping;
         answering.cancel();
         if (ending) {
-            boost::asio::post(detail::network(), [ending] { ending->close_connections(); });
+            ending->thread->post([ending] { ending->close_connections(); });
         }
     });
     auto finishing = finish(answering, ending);
@@ -116,7 +116,7 @@ std::int64_t HttpServer::port() const
 void HttpServer::stop() const
 {
     if (state_) {
-        boost::asio::post(detail::network(), [listener = state_->listener] { listener->stop(); });
+        state_->listener->thread->post([listener = state_->listener] { listener->stop(); });
     }
 }
 
@@ -185,7 +185,7 @@ HttpTask<HttpServer> http_listen(std::int64_t port, String address, std::int64_t
     auto work = detail::await_network<HttpServer>(
         [port, limits,
          address = address.to_std()](std::shared_ptr<detail::NetCall<HttpServer>> const& call) {
-            auto const listener = std::make_shared<detail::HttpListener>(limits);
+            auto const listener = std::make_shared<detail::HttpListener>(call->thread(), limits);
             auto const opened = listener->open(static_cast<std::uint16_t>(port), address);
             if (opened.is_error()) {
                 call->complete(opened.error());

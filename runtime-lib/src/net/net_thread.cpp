@@ -1,33 +1,54 @@
 #include "net/net_thread.hpp"
 
 #include <boost/asio/error.hpp>
-#include <boost/asio/executor_work_guard.hpp>
 #include <boost/beast/core/error.hpp>
+#include <janus/detail/scheduler/current.hpp>
 
+#include "message/runtime.hpp"
 #include "seams/side_threads.hpp"
 
 namespace janus::detail {
 
-namespace {
+// The node's share of its thread.
+class NodeNetwork {
+public:
+    explicit NodeNetwork(Log& log) : thread(std::make_shared<NetThread>(log)) {}
+    NodeNetwork(NodeNetwork const&) = delete;
+    NodeNetwork& operator=(NodeNetwork const&) = delete;
+    ~NodeNetwork() { thread->forget_log(); }
 
-struct Network {
-    boost::asio::io_context context{1};
-    boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{
-        context.get_executor()};
-
-    Network()
-    {
-        run_on_side_thread([this] { context.run(); });
-    }
+    std::shared_ptr<NetThread> const thread;
 };
 
-} // namespace
-
-boost::asio::io_context& network()
+std::shared_ptr<NetThread> NetThread::of_this_node()
 {
-    // Never destroyed: its thread runs to the end of the process.
-    static Network* const one = new Network;
-    return one->context;
+    Runtime& runtime = *current_cell().runtime;
+    LockGuard const guard(runtime.network_lock);
+    if (runtime.network == nullptr) {
+        runtime.network = std::make_shared<NodeNetwork>(runtime.log());
+    }
+    return runtime.network->thread;
+}
+
+NetThread::NetThread(Log& log)
+    : context_(std::make_shared<boost::asio::io_context>(1)), work_(context_->get_executor()),
+      log_(&log)
+{
+    run_on_own_thread([context = context_] { context->run(); });
+}
+
+void NetThread::warn(std::string_view line)
+{
+    LockGuard const guard(log_lock_);
+    if (log_ != nullptr) {
+        log_->write(LogLevel::warning, line);
+    }
+}
+
+void NetThread::forget_log()
+{
+    LockGuard const guard(log_lock_);
+    log_ = nullptr;
 }
 
 HttpError http_error(boost::system::error_code const& error)

@@ -7,7 +7,7 @@
 #include "actor/life.hpp"
 #include "actor/name_registry.hpp"
 #include "node/stop_actors.hpp"
-#include "observe/process_log.hpp"
+#include "observe/output_log.hpp"
 #include "observe/process_output.hpp"
 #include "scheduler/stack_guard.hpp"
 #include "seams/interrupts.hpp"
@@ -24,7 +24,7 @@ std::unique_ptr<Log> log_for(Options const& options, Seams const& seams)
         return nullptr;
     }
     Output& output = seams.output != nullptr ? *seams.output : process_output();
-    return make_process_log(options.log_level, output);
+    return std::make_unique<OutputLog>(options.log_level, output);
 }
 
 Runtime::Settings settings_from(Options const& options, Seams seams, Log* own_log)
@@ -44,7 +44,7 @@ Runtime::Settings settings_from(Options const& options, Seams seams, Log* own_lo
 } // namespace
 
 Node::Node(Options options, Seams seams)
-    : options_(std::move(options)), log_(log_for(options_, seams)),
+    : options_(std::move(options)), net_(seams.net), log_(log_for(options_, seams)),
       roots_(std::make_unique<RootSupervisors>()), names_(std::make_unique<NameRegistry>()),
       runtime_(
           std::make_unique<Runtime>(settings_from(options_, seams, log_.get()), life_of_actors())),
@@ -52,6 +52,8 @@ Node::Node(Options options, Seams seams)
           std::make_unique<GrainHost>(*runtime_, seams.stores, options_.store, options_.program))
 {
     survive_file_size_limit();
+    runtime_->arguments = options_.arguments;
+    runtime_->log_level = options_.log_level;
     runtime_->names = names_.get();
     runtime_->grains = grains_.get();
     runtime_->root_supervisors = roots_.get();
@@ -68,12 +70,18 @@ Node::~Node()
         static_cast<void>(peers_.release());
         static_cast<void>(names_.release());
         static_cast<void>(roots_.release());
+        return;
     }
+    // Grains that are still awake, after a crash or a stop that took too long, end before their
+    // host.
+    runtime_->grains = nullptr;
+    runtime_->for_each_cell([this](Cell& cell) { runtime_->life().abandon(cell); });
 }
 
-Peers& Node::connect(Net& net, Peers::Self self, GrainPlacement& placement)
+Peers& Node::connect(Peers::Self self, GrainPlacement& placement)
 {
-    peers_ = std::make_unique<Peers>(*runtime_, net, std::move(self));
+    peers_ = std::make_unique<Peers>(*runtime_, *net_, std::move(self));
+    runtime_->nodes = peers_.get();
     grains_->place_by(placement);
     return *peers_;
 }

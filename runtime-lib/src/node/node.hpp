@@ -26,8 +26,9 @@ public:
     Node(Node const&) = delete;
     Node& operator=(Node const&) = delete;
 
-    // From now on its actors can be reached from other nodes. Call once, before it has grains.
-    Peers& connect(Net& net, Peers::Self self, GrainPlacement& placement);
+    // From now on its actors can be reached from other nodes, over the net of its seams, which it
+    // must have. Call once, before it has grains.
+    Peers& connect(Peers::Self self, GrainPlacement& placement);
 
     void end_on_signals();
     void stop();
@@ -42,6 +43,7 @@ public:
 
 private:
     Options options_;
+    Net* const net_;
     std::unique_ptr<Log> log_; // unless it was given one
     std::unique_ptr<RootSupervisors> roots_;
     std::unique_ptr<NameRegistry> names_;

@@ -89,6 +89,8 @@ Task<bool> wait_for_end(Address actor)
         Ending ending(actor);
         bool const gone = co_await ending;
         if (gone) {
+            // Nobody takes these notices, and there is one for each actor.
+            extras_of(current_cell()).postponed.clear();
             co_return true;
         }
         if (runtime.is_stuck(*actor.cell) || (runtime.has_stuck_turn() && waited > patience)) {

@@ -7,10 +7,12 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 
 #include <boost/core/nvp.hpp>
 #include <janus/bytes.hpp>
 #include <janus/codec.hpp>
+#include <janus/list.hpp>
 #include <janus/string.hpp>
 #include <janus/values/exit_reason.hpp>
 
@@ -23,7 +25,8 @@ enum class FrameKind : std::uint8_t {
     received,  // how many frames have come; only of those after this one it is known
     message,
     answer,
-    signal
+    signal,
+    types
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept
@@ -58,6 +61,19 @@ struct Received {
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("count", count);
+    }
+};
+
+// Sent once by either side if their digests differ.
+struct TypesFrame {
+    static constexpr FrameKind kind = FrameKind::types;
+
+    // Name, revision, and a hash of the fields.
+    List<std::tuple<String, std::uint32_t, std::uint64_t>> types;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("types", types);
     }
 };
 

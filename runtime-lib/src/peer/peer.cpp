@@ -28,6 +28,7 @@ Peer::Peer(Cell& cell, Peers& peers, NodeId node, ReferenceTable& references)
 Peer::~Peer()
 {
     disarm(redial_);
+    cell().owner.store(Owner::nobody, std::memory_order_relaxed);
     cell().generation.store(former_generation_, std::memory_order_release);
 }
 
@@ -59,6 +60,17 @@ Turn Peer::work()
         dial();
     }
     return Turn::goes_on;
+}
+
+Peer::Open Peer::open() const noexcept
+{
+    return {session_.unconfirmed(), calls_.size(),   references_.open_callers,
+            watching_.size(),       watched_.size(), links_.size()};
+}
+
+void Peer::reject(Rejected what, std::string const& sent)
+{
+    peers_.rejections().add(what, "node " + std::to_string(node_) + " sends " + sent);
 }
 
 // -- the connection
@@ -104,9 +116,48 @@ void Peer::accepted(std::unique_ptr<Stream> stream, std::uint64_t number, Hello 
     stream->write(to_frame(this->hello()));
     stream_ = number;
     reader_ = FrameReader();
-    reader_.allow(FrameReader::most_of_member);
-    if (state_ != State::member || !session_.connect(std::move(stream), hello.received)) {
+    if (state_ != State::member || !begin_session(std::move(stream), hello)) {
         disconnect();
+    }
+}
+
+bool Peer::begin_session(std::unique_ptr<Stream> stream, Hello const& hello)
+{
+    if (!session_.connect(std::move(stream), hello.received)) {
+        reject(Rejected::frame, "a hello that confirms frames it cannot have got");
+        return false;
+    }
+    reader_.allow(FrameReader::most_of_member);
+    if (hello.types != message_type_digest() && !std::exchange(has_sent_types_, true)) {
+        TypesFrame frame;
+        for (MessageTypeEntry const& type : message_type_list()) {
+            frame.types.push({String(type.name), type.revision, type.fields});
+        }
+        session_.send(frame);
+    }
+    return true;
+}
+
+// Says before the first message fails what a deployment of two versions will not understand.
+void Peer::take_types(TypesFrame const& frame)
+{
+    if (std::exchange(has_compared_types_, true)) {
+        return;
+    }
+    for (MessageTypeEntry const& ours : message_type_list()) {
+        auto const theirs =
+            std::find_if(frame.types.begin(), frame.types.end(), [&](auto const& type) {
+                return std::get<0>(type).view() == ours.name && std::get<1>(type) == ours.revision;
+            });
+        std::string const node = "node " + std::to_string(node_);
+        std::string const type = message_type_text(ours.name, ours.revision);
+        if (theirs == frame.types.end()) {
+            cell().runtime->log().write(LogLevel::warning,
+                                        node + " does not know " + type +
+                                            ": such messages to it fail with Unhandled");
+        } else if (std::get<2>(*theirs) != ours.fields) {
+            cell().runtime->log().write(LogLevel::info, node + " has other fields in " + type);
+        }
     }
 }
 
@@ -147,7 +198,7 @@ void Peer::read(std::uint64_t stream, std::string_view piece)
         }
     }
     if (reader_.failed()) {
-        cell().runtime->warn("a node sends what is no frame; the connection is made anew");
+        reject(Rejected::frame, "a frame of an impossible length; the connection is made anew");
         disconnect();
     }
 }
@@ -164,30 +215,35 @@ bool Peer::take(Frame const& frame)
     if (Option<MessageFrame> const message = frame.as<MessageFrame>()) {
         take_message(*message);
     } else if (Option<AnswerFrame> const answer = frame.as<AnswerFrame>()) {
-        auto const call = calls_.extract(answer->call);
-        if (!call.empty()) {
-            call.mapped().answer(answer->content.view(), references_);
-        }
+        take_answer(*answer);
+    } else if (Option<TypesFrame> const types = frame.as<TypesFrame>()) {
+        take_types(*types);
     } else if (Option<SignalFrame> const signal = frame.as<SignalFrame>()) {
         take_signal(*signal);
     } else if (Option<Received> const received = frame.as<Received>()) {
         if (!session_.confirmed(received->count)) {
+            reject(Rejected::frame, "a confirmation of frames it cannot have got");
             disconnect();
             return false;
         }
+    } else if (frame.kind <= FrameKind::types) {
+        reject(Rejected::frame, "a damaged frame");
     }
-    return true; // what is unknown comes from a newer version
+    return true; // other kinds come from a newer version
 }
 
 bool Peer::take_hello(Frame const& frame)
 {
     Option<Hello> const hello = frame.as<Hello>();
     if (greeting_ == nullptr || hello.is_none() || hello->node != node_ ||
-        !session_.connect(std::move(greeting_), hello->received)) {
+        hello->cluster.view() != peers_.self().cluster || hello->version != Hello{}.version ||
+        !begin_session(std::move(greeting_), *hello)) {
+        peers_.rejections().add(Rejected::stranger, "node " + std::to_string(node_) +
+                                                        " is not the one that answers at '" +
+                                                        address_ + "'");
         disconnect();
         return false;
     }
-    reader_.allow(FrameReader::most_of_member);
     redial_after_ = 0;
     return true;
 }

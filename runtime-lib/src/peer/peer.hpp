@@ -38,6 +38,19 @@ public:
     void read(std::uint64_t stream, std::string_view piece);
     void answer(std::uint64_t call, EncodedAnswer answer);
 
+    // What is under way between the two nodes. For simulations, between turns.
+    struct Open {
+        std::size_t frames;   // not yet confirmed
+        std::size_t calls;    // made here
+        std::size_t callers;  // of calls made there
+        std::size_t watching; // monitors made here
+        std::size_t watched;  // monitors made there
+        std::size_t links;
+    };
+    Open open() const noexcept;
+    bool has_monitor(std::uint64_t number) const { return watching_.contains(number); }
+    bool is_member() const noexcept { return state_ == State::member; }
+
     // -- SignalBody
     std::string_view name() const noexcept override { return "node"; }
     Turn begin() override { return Turn::goes_on; }
@@ -68,6 +81,10 @@ private:
     void disconnect();
     bool take(Frame const& frame);
     bool take_hello(Frame const& frame);
+    bool begin_session(std::unique_ptr<Stream> stream, Hello const& hello);
+    void reject(Rejected what, std::string const& sent);
+    void take_types(TypesFrame const& frame);
+    void take_answer(AnswerFrame const& frame);
     void take_message(MessageFrame const& frame);
     void take_signal(SignalFrame const& frame);
     void take_monitor(SignalFrame const& frame, Address target, Address watcher);
@@ -80,6 +97,8 @@ private:
     std::string address_;
     enum class State : std::uint8_t { unknown, member, lost } state_ = State::unknown;
 
+    bool has_sent_types_ = false;
+    bool has_compared_types_ = false;
     Session session_;
     std::uint64_t stream_ = 0;         // whose bytes count
     std::unique_ptr<Stream> greeting_; // dialled, and without an answer yet

@@ -7,6 +7,11 @@
 
 namespace janus::detail {
 
+std::uint64_t PeerReferences::this_node() const noexcept
+{
+    return peers_.self().id;
+}
+
 ActorName PeerReferences::export_actor(Address actor)
 {
     ActorName name;
@@ -32,13 +37,16 @@ Address PeerReferences::import_actor(ActorName const& name, Protocols const& pro
         return peers_.runtime().grains->find(name.type.view(), std::string(name.key.view()),
                                              protocols, false);
     }
-    if (name.number == 0) {
+    // No actor has such a generation; it would pass for a grain of this node, or for a peer.
+    if (name.number == 0 || name.generation == Peer::own_generation ||
+        (name.generation & grain_generation) != 0) {
         return {};
     }
     if (name.node == peers_.self().id) {
         return peers_.exported().find(name.number, name.generation, protocols);
     }
-    return Address{&peers_.way_to(name.node), name.generation, name.number};
+    Cell* const way = peers_.way_to_named(name.node);
+    return way != nullptr ? Address{way, name.generation, name.number} : Address{};
 }
 
 void PeerReferences::send_answer(std::uint64_t call, EncodedAnswer answer) noexcept

@@ -16,6 +16,7 @@ public:
     // `way`: the peer's cell.
     PeerReferences(Peers& peers, Cell& way) : peers_(peers), way_(way) {}
 
+    std::uint64_t this_node() const noexcept override;
     ActorName export_actor(Address actor) override;
     std::uint64_t new_call() override { return next_call_.fetch_add(1, std::memory_order_relaxed); }
     Address import_actor(ActorName const& name, Protocols const& protocols) override;

@@ -62,7 +62,11 @@ void Peer::answer(std::uint64_t call, EncodedAnswer answer)
 {
     if (state_ == State::member) {
         keep_calls(std::move(answer.calls));
-        session_.send(AnswerFrame{call, Bytes(answer.bytes)});
+        AnswerFrame const frame{call, Bytes(answer.bytes)};
+        session_.send(frame);
+        if (cell().runtime->strikes(Faults::Site::bug_answers_twice)) {
+            session_.send(frame);
+        }
     }
 }
 
@@ -138,7 +142,9 @@ void Peer::lost()
         call.fail(AskError{AskError::NodeLost{}});
     }
     for (auto const& [number, watch] : std::exchange(watching_, {})) {
-        post_signal_about(watch.watcher, Signal::Kind::down, watch.target, number, node_lost());
+        if (!cell().runtime->strikes(Faults::Site::bug_forgets_monitor)) {
+            post_signal_about(watch.watcher, Signal::Kind::down, watch.target, number, node_lost());
+        }
     }
     for (auto const& [number, watch] : std::exchange(watched_, {})) {
         post_signal_about(watch.target, Signal::Kind::demonitor, watch.watcher, number, {});
@@ -155,8 +161,8 @@ void Peer::take_message(MessageFrame const& frame)
     std::string_view const content = frame.content.view();
     WireMessage const* const type = find_message_type(frame.type.view(), frame.revision);
     if (type == nullptr) {
-        cell().runtime->warn("a message of the unknown type '" + frame.type.to_std() +
-                             "' has come from another node");
+        reject(Rejected::message_type, "messages that this program does not know: " +
+                                           message_type_text(frame.type.view(), frame.revision));
         return refuse_message(content, AskError{AskError::Unhandled{}}, references_);
     }
     Protocols const taken{&type->payload};
@@ -165,14 +171,26 @@ void Peer::take_message(MessageFrame const& frame)
             ? references_.import_actor(frame.to, taken)
             : cell().runtime->grains->find(frame.to.type.view(), std::string(frame.to.key.view()),
                                            taken, true);
-    if (to.cell == nullptr) {
+    if (!is_alive(to)) {
+        reject(Rejected::receiver, std::string(type->name) + " to an actor that is gone");
         return refuse_message(content, AskError{AskError::ActorDead{}}, references_);
     }
     DecodedMessage const message = decode_message(content, *type, references_);
     if (message.envelope != nullptr) {
         post(to, message.envelope);
     } else {
-        cell().runtime->warn("a message from another node is refused: " + message.reason);
+        reject(Rejected::message,
+               std::string(type->name) + " that cannot be read: " + message.reason);
+    }
+}
+
+void Peer::take_answer(AnswerFrame const& frame)
+{
+    auto const call = calls_.extract(frame.call);
+    if (call.empty()) {
+        reject(Rejected::answer, "an answer to a call that is not open");
+    } else if (!call.mapped().answer(frame.content.view(), references_)) {
+        reject(Rejected::message, "an answer that cannot be read");
     }
 }
 
@@ -189,7 +207,8 @@ void Peer::take_signal(SignalFrame const& frame)
             return one.second.number == frame.monitor;
         });
         if (watched != watched_.end()) {
-            post_signal_about(to, Signal::Kind::demonitor, from, watched->first, {});
+            post_signal_about(watched->second.target, Signal::Kind::demonitor, from, watched->first,
+                              {});
             watched_.erase(watched);
         }
         return;

@@ -7,16 +7,15 @@
 
 namespace janus::detail {
 
-// A stream that somebody has opened. It belongs to nobody until he has said who he is.
+// A stream that somebody has opened. It belongs to no peer until its hello has come.
 struct Peers::Greeting {
-    std::unique_ptr<Stream> stream;
     std::uint64_t const number;
     FrameReader reader{};
     Cell* peer = nullptr; // once it is known
 };
 
 Peers::Peers(Runtime& runtime, Net& net, Self self)
-    : runtime_(runtime), net_(net), self_(std::move(self))
+    : runtime_(runtime), net_(net), self_(std::move(self)), rejections_(runtime.log())
 {
     net_.listen(self_.address,
                 [this](std::unique_ptr<Stream> stream) { accept(std::move(stream)); });
@@ -34,7 +33,7 @@ Cell& Peers::way_to(NodeId node)
     LockGuard const guard(lock_);
     Way& way = ways_[node];
     if (way.cell == nullptr) {
-        Cell& cell = open_cell(runtime_);
+        Cell& cell = open_cell(runtime_.allocate_unused_cell());
         cell.owner.store(Owner::peer, std::memory_order_relaxed);
         way.cell = &cell;
         way.references = std::make_unique<PeerReferences>(*this, cell);
@@ -44,9 +43,31 @@ Cell& Peers::way_to(NodeId node)
     return *way.cell;
 }
 
-NodeId Peers::home_of(Address actor)
+Cell* Peers::way_to_named(NodeId node)
 {
-    if (actor.cell->owner.load(std::memory_order_relaxed) == Owner::peer) {
+    constexpr std::size_t most_unknown = 1'024;
+    {
+        LockGuard const guard(lock_);
+        if (!ways_.contains(node) && ways_.size() >= members_ + most_unknown) {
+            return nullptr;
+        }
+    }
+    return &way_to(node);
+}
+
+std::map<NodeId, Peer const*> Peers::all()
+{
+    LockGuard const guard(lock_);
+    std::map<NodeId, Peer const*> peers;
+    for (auto const& [node, way] : ways_) {
+        peers.emplace(node, static_cast<Peer const*>(way.cell->body));
+    }
+    return peers;
+}
+
+NodeId Peers::home_of(Address actor) noexcept
+{
+    if (is_elsewhere(actor)) {
         LockGuard const guard(lock_);
         for (auto const& [node, way] : ways_) {
             if (way.cell == actor.cell) {
@@ -59,6 +80,7 @@ NodeId Peers::home_of(Address actor)
 
 void Peers::joined(NodeId node, std::string const& address)
 {
+    ++members_;
     post_to_peer(way_to(node), [address](Peer& peer) { peer.joined(address); });
 }
 
@@ -69,8 +91,40 @@ void Peers::lost(NodeId node)
 
 void Peers::accept(std::unique_ptr<Stream> stream)
 {
-    auto const greeting = std::make_shared<Greeting>(Greeting{std::move(stream), new_stream()});
-    greeting->stream->read([this, greeting](std::string_view piece) { greet(*greeting, piece); });
+    constexpr std::size_t most_strangers = 256;
+    if (strangers_.size() == most_strangers) {
+        rejections_.add(Rejected::stranger, "a connection is closed: it has not said hello");
+        strangers_.erase(strangers_.begin());
+    }
+    auto const greeting = std::make_shared<Greeting>(Greeting{new_stream()});
+    Stream& accepted = *(strangers_[greeting->number] = std::move(stream));
+    accepted.read([this, greeting](std::string_view piece) { greet(*greeting, piece); });
+}
+
+Cell* Peers::member_of(Option<Hello> const& hello)
+{
+    auto const refuse = [this](Rejected what, std::string const& reason) {
+        rejections_.add(what, "a connection is refused: " + reason);
+        return nullptr;
+    };
+    if (hello.is_none()) {
+        return refuse(Rejected::stranger, "it does not come from a Janus node");
+    }
+    if (hello->version != Hello{}.version) {
+        return refuse(Rejected::stranger, "it speaks version " + std::to_string(hello->version) +
+                                              ", this node " + std::to_string(Hello{}.version));
+    }
+    if (hello->cluster.view() != self_.cluster) {
+        return refuse(Rejected::stranger, "it belongs to the cluster '" + hello->cluster.to_std() +
+                                              "', this node to '" + self_.cluster + "'");
+    }
+    if (hello->node == self_.id) {
+        return refuse(Rejected::itself, "it comes from this node itself; another member is listed "
+                                        "with the address '" +
+                                            self_.address + "'");
+    }
+    Cell* const peer = known(hello->node);
+    return peer != nullptr ? peer : refuse(Rejected::stranger, "it comes from no member");
 }
 
 void Peers::greet(Greeting& greeting, std::string_view piece)
@@ -85,18 +139,14 @@ void Peers::greet(Greeting& greeting, std::string_view piece)
     if (!first && !greeting.reader.failed() && !piece.empty()) {
         return;
     }
+    auto const accepted = std::make_shared<std::unique_ptr<Stream>>(
+        std::move(strangers_.extract(greeting.number).mapped()));
     Option<Hello> const hello = first ? first->as<Hello>() : Option<Hello>();
-    bool const is_ours = hello.is_some() && hello->version == Hello{}.version &&
-                         hello->cluster.view() == self_.cluster && hello->node != self_.id;
-    greeting.peer = is_ours ? known(hello->node) : nullptr;
+    // A connection may end at any time, which is nobody's fault.
+    greeting.peer = piece.empty() ? nullptr : member_of(hello);
     if (greeting.peer == nullptr) {
-        runtime_.warn(hello.is_some() && hello->node == self_.id
-                          ? "a node connects to itself"
-                          : "a connection is refused: it comes from no member of the cluster");
-        greeting.stream = nullptr;
         return;
     }
-    auto const accepted = std::make_shared<std::unique_ptr<Stream>>(std::move(greeting.stream));
     post_to_peer(*greeting.peer, [accepted, number = greeting.number, hello = *hello,
                                   rest = greeting.reader.rest()](Peer& peer) {
         peer.accepted(std::move(*accepted), number, hello);

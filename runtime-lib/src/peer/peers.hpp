@@ -11,16 +11,19 @@
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/seams/net.hpp>
 
+#include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 #include "peer/exported_actors.hpp"
+#include "peer/frames.hpp"
 #include "peer/peer_references.hpp"
+#include "peer/rejections.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {
 
-using NodeId = std::uint64_t;
+class Peer;
 
-class Peers {
+class Peers final : public NodeDirectory {
 public:
     struct Self {
         std::string cluster;
@@ -44,8 +47,12 @@ public:
     ExportedActors& exported() noexcept { return exported_; }
     // The way to its actors; one that was never a member counts as lost.
     Cell& way_to(NodeId node);
-    // The node that the actor lives on.
-    NodeId home_of(Address actor);
+    // The same for a node that a message names; null once too many were named that never joined.
+    Cell* way_to_named(NodeId node);
+    NodeId home_of(Address actor) noexcept override;
+    Rejections& rejections() noexcept { return rejections_; }
+    // For simulations, between turns.
+    std::map<NodeId, Peer const*> all();
     std::uint64_t new_stream() noexcept
     {
         return next_stream_.fetch_add(1, std::memory_order_relaxed);
@@ -56,13 +63,19 @@ private:
 
     void accept(std::unique_ptr<Stream> stream);
     void greet(Greeting& greeting, std::string_view piece);
-    // Null if it was never a member.
+    // Null, with the reason in the log, if it is none.
+    Cell* member_of(Option<Hello> const& hello);
+    // Null if it was never heard of.
     Cell* known(NodeId node);
 
     Runtime& runtime_;
     Net& net_;
     Self const self_;
     ExportedActors exported_;
+    Rejections rejections_;
+    // Accepted, without a hello yet; on the network's thread only.
+    std::map<std::uint64_t, std::unique_ptr<Stream>> strangers_;
+    std::atomic<std::size_t> members_{0}; // that ever joined
     std::atomic<std::uint64_t> next_stream_{1};
     Lock lock_;
     struct Way {

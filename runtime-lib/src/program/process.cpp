@@ -17,12 +17,6 @@ namespace janus {
 
 namespace {
 
-List<String>& stored_arguments()
-{
-    static List<String> arguments;
-    return arguments;
-}
-
 // The clock of the running system, which may be a simulated one; else the machine's.
 std::int64_t read_clock(bool wall)
 {
@@ -45,7 +39,8 @@ Output& output()
 List<String> args()
 {
     detail::require(Pledge::sys_args);
-    return stored_arguments();
+    detail::Cell const* const cell = detail::current().cell;
+    return cell != nullptr ? cell->runtime->arguments : List<String>();
 }
 
 Option<String> env(String const& name)
@@ -162,14 +157,5 @@ std::int32_t time_days_in_month(std::int32_t year, std::int32_t month)
         return month >= 1 && month <= 12 ? 31 : 0;
     }
 }
-
-namespace detail {
-
-void set_arguments(List<String> arguments)
-{
-    stored_arguments() = std::move(arguments);
-}
-
-} // namespace detail
 
 } // namespace janus

@@ -74,7 +74,6 @@ int run_main(int argc, char const* const* argv, std::string_view name,
     Options const options =
         read_command_line(argc, argv, named ? std::string(name) : program_name(argc, argv),
                           [&](CLI::App& app) { describe_simulation(app, simulation); });
-    set_arguments(options.arguments);
     log::set_level(options.log_level);
     if (simulation.on) {
         return simulate(simulation, options, {main_job(run)});

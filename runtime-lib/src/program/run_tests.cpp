@@ -132,7 +132,6 @@ int run_tests(int argc, char const* const* argv, std::string_view name, MainFunc
             ->type_name("TEXT");
         describe_simulation(app, simulation);
     });
-    set_arguments(options.arguments);
     log::set_level(options.log_level);
     std::vector<TestCase> tests = registered_tests();
     std::size_t const all = tests.size();

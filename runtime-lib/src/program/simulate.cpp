@@ -159,6 +159,14 @@ void SeedRun::run(SimJob const& job)
     if (!failure && world.exit_code() != 0) {
         failure = TestFailure{"a root supervisor gave up", job.place};
     }
+    if (!failure) {
+        failure = failure_of([&] { world.settle(); }, job.place);
+    }
+    // It may be the cause of what the program has seen.
+    if (!world.violation().empty()) {
+        failure = TestFailure{world.violation() + "; this is a fault of Janus, please report it",
+                              job.place};
+    }
     if (failure) {
         fail(job, *failure);
     }
@@ -234,8 +242,9 @@ void describe_simulation(CLI::App& app, SimSettings& settings)
         ->type_name("COUNT")
         ->check(CLI::Range(1, 64))
         ->group(group);
-    app.add_option("--faults", settings.faults,
-                   "all, none, or some of yield,wake,late,sleep,store,refuse,net,crash (none)")
+    app.add_option(
+           "--faults", settings.faults,
+           "all, none, or some of yield,wake,late,sleep,store,refuse,net,crash,freeze (none)")
         ->type_name("KINDS")
         ->check([](std::string const& text) { return FaultKinds::problem_with(text); })
         ->group(group);

@@ -49,6 +49,11 @@ private:
 
 } // namespace
 
+void run_on_own_thread(std::function<void()> work)
+{
+    std::thread(std::move(work)).detach();
+}
+
 void run_on_side_thread(std::function<void()> work)
 {
     // Never destroyed: a thread may wait for standard input while the process ends.

@@ -11,6 +11,9 @@ namespace janus::detail {
 // queue. `work` must not throw.
 void run_on_side_thread(std::function<void()> work);
 
+// For work that may last as long as the process: it takes no side thread away from others.
+void run_on_own_thread(std::function<void()> work);
+
 inline constexpr int side_threads_max = 32;
 
 } // namespace janus::detail

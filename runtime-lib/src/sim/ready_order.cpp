@@ -12,7 +12,7 @@ constexpr std::uint64_t mean_change_distance = 64;
 } // namespace
 
 ReadyOrder::ReadyOrder(std::uint64_t seed)
-    : seed_(mixed(seed + 1)), random_(seed_), by_priority_(seed % 2 == 0)
+    : seed_(mixed(seed + 1)), random_(seed_), in_order_(seed == 0), by_priority_(seed % 2 == 0)
 {}
 
 std::uint64_t ReadyOrder::identity_of(Entry const& entry) noexcept
@@ -30,15 +30,22 @@ void ReadyOrder::add(Cell& cell, std::size_t node)
 {
     Entry& entry = ready_.emplace_back(Entry{0, &cell, node});
     if (by_priority_) {
-        entry.priority = priority_of(entry);
+        entry.priority = in_order_ ? ~added_++ : priority_of(entry);
         std::push_heap(ready_.begin(), ready_.end());
     }
 }
 
-void ReadyOrder::forget(std::size_t node)
+std::vector<Cell*> ReadyOrder::remove(std::size_t node)
 {
+    std::vector<Cell*> removed;
+    for (Entry const& entry : ready_) {
+        if (entry.node == node) {
+            removed.push_back(entry.cell);
+        }
+    }
     std::erase_if(ready_, [node](Entry const& entry) { return entry.node == node; });
     std::make_heap(ready_.begin(), ready_.end());
+    return removed;
 }
 
 Cell& ReadyOrder::take()
@@ -50,7 +57,7 @@ Cell& ReadyOrder::take()
         ready_.pop_back();
         return cell;
     }
-    if (taken_ % turns_per_round == 0) {
+    if (!in_order_ && taken_ % turns_per_round == 0) {
         ++round_;
         lowered_ = 0;
         for (Entry& entry : ready_) {

@@ -3,14 +3,14 @@
 // run the one with the highest priority and lower the priority of the running one at a few points,
 // which finds orders that an even choice hardly ever makes. Priorities are drawn anew now and then,
 // so that nobody waits for ever. Depends on the seed and on actors' numbers only, never on
-// addresses.
+// addresses. Seed 0 takes them in the order in which they became ready.
 
 #include <cstdint>
 #include <vector>
 
 #include <janus/detail/message/cell.hpp>
 
-#include "sim/deterministic_executor.hpp"
+#include "sim/seeded_random.hpp"
 
 namespace janus::detail {
 
@@ -21,8 +21,8 @@ public:
     bool is_empty() const noexcept { return ready_.empty(); }
     void add(Cell& cell, std::size_t node = 0);
     Cell& take();
-    // Those of a node that has crashed.
-    void forget(std::size_t node);
+    // Takes out all of one node.
+    std::vector<Cell*> remove(std::size_t node);
 
 private:
     struct Entry {
@@ -38,7 +38,9 @@ private:
 
     std::uint64_t const seed_;
     SeededRandom random_;
+    bool const in_order_;
     bool const by_priority_;
+    std::uint64_t added_ = 0;
     std::uint64_t round_ = 0;
     std::uint64_t taken_ = 0;
     std::uint64_t next_change_ = 0;

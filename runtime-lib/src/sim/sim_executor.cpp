@@ -1,12 +1,12 @@
 #include "sim/sim_executor.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <janus/detail/message/body.hpp>
 #include <janus/detail/message/envelope.hpp>
 #include <janus/values/panic.hpp>
 
-#include "actor/turn.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -32,10 +32,10 @@ Envelope const* next_message(Cell const& cell)
 
 } // namespace
 
-SimExecutor::SimExecutor(ManualClock& clock, Timeline& timeline, SimEvents& events,
-                         std::uint64_t seed, FaultKinds const& faults, Limits limits)
-    : clock_(clock), timeline_(timeline), events_(events), random_(seed + 0x5EED), order_(seed),
-      faults_(faults.chosen_by(seed)), limits_(limits)
+SimExecutor::SimExecutor(ManualClock& clock, std::uint64_t seed, FaultKinds const& faults,
+                         SimLimits limits, SimEvents* events)
+    : clock_(clock), timeline_(clock), events_(events), has_whole_turns_(seed == 0),
+      random_(seed + 0x5EED), order_(seed), faults_(faults.chosen_by(seed)), limits_(limits)
 {}
 
 std::size_t SimExecutor::node_of(Runtime const* runtime)
@@ -51,13 +51,39 @@ std::size_t SimExecutor::node_of(Runtime const* runtime)
 void SimExecutor::ready(Runnable& runnable) noexcept
 {
     Cell& cell = static_cast<Cell&>(runnable);
-    order_.add(cell, node_of(cell.runtime));
+    std::size_t const node = node_of(cell.runtime);
+    if (auto const frozen = frozen_.find(node); frozen != frozen_.end()) {
+        frozen->second.push_back(&cell);
+    } else {
+        order_.add(cell, node);
+    }
+}
+
+void SimExecutor::freeze(std::size_t node)
+{
+    frozen_.try_emplace(node, order_.remove(node));
+}
+
+void SimExecutor::thaw(std::size_t node)
+{
+    if (auto const frozen = frozen_.extract(node)) {
+        for (Cell* const cell : frozen.mapped()) {
+            order_.add(*cell, node);
+        }
+    }
+}
+
+bool SimExecutor::is_quiet() const noexcept
+{
+    return order_.is_empty() && std::all_of(frozen_.begin(), frozen_.end(),
+                                            [](auto const& node) { return node.second.empty(); });
 }
 
 void SimExecutor::forget(Runtime const* runtime)
 {
     std::size_t const node = node_of(runtime);
-    order_.forget(node);
+    order_.remove(node);
+    frozen_.erase(node);
     nodes_[node] = nullptr;
     if (last_.cell != nullptr && last_.cell->runtime == runtime) {
         last_ = Address{};
@@ -75,8 +101,19 @@ void SimExecutor::record(Cell const& cell, std::size_t node)
         type = type.empty() ? "a message" : type;
         message_case = envelope->operations->case_name(const_cast<Envelope*>(envelope)->payload());
     }
-    events_.turn(clock_.boot_nanoseconds(), node, cell.number.load(std::memory_order_relaxed), name,
-                 type, message_case);
+    events_->turn(clock_.boot_nanoseconds(), node, cell.number.load(std::memory_order_relaxed),
+                  name, type, message_case);
+}
+
+// One message, mostly, so that those of different actors mix; at times a few.
+TurnLimits SimExecutor::next_limits()
+{
+    TurnLimits limits;
+    limits.messages = !faults_.yield && chance(8) ? 16 : 1;
+    if (faults_.yield && chance(2)) {
+        limits.rounds = static_cast<std::uint16_t>(1 + random_.next() % 64);
+    }
+    return limits;
 }
 
 bool SimExecutor::run_one()
@@ -84,23 +121,15 @@ bool SimExecutor::run_one()
     if (order_.is_empty()) {
         return false;
     }
-    if (events_.turns() >= limits_.turns) {
+    if (turns_++ >= limits_.turns) {
         panic("", "the program did not come to an end");
     }
     Cell& cell = order_.take();
-    std::size_t const node = node_of(cell.runtime);
-    if (nodes_.size() > 1) {
-        variables_.enter(node);
+    if (events_ != nullptr) {
+        record(cell, node_of(cell.runtime));
     }
-    record(cell, node);
     Address const running = address_of(cell);
-    // One message, mostly, so that those of different actors mix; at times a few.
-    TurnLimits limits;
-    limits.messages = !faults_.yield && chance(8) ? 16 : 1;
-    if (faults_.yield && chance(2)) {
-        limits.rounds = static_cast<std::uint16_t>(1 + random_.next() % 64);
-    }
-    run_turn(cell, limits);
+    run_turn(cell, has_whole_turns_ ? TurnLimits() : next_limits());
     if (faults_.wake && last_.cell != nullptr && chance(4) && is_alive(last_)) {
         wake(*last_.cell);
     }
@@ -166,7 +195,7 @@ bool SimExecutor::others_are_idle(Scheduler const& asking) noexcept
     if (nodes_.size() < 2) {
         return true;
     }
-    return order_.is_empty() && timeline_.is_quiet() &&
+    return is_quiet() && timeline_.is_quiet() &&
            std::all_of(nodes_.begin(), nodes_.end(), [&](Runtime* node) {
                return node == nullptr || node == &asking || node->is_idle();
            });
@@ -212,6 +241,9 @@ bool SimExecutor::run_until(bool (*done)(void*), void* context, std::int64_t due
         let_bytes_arrive();
         if (run_one()) {
             continue;
+        }
+        if (when_quiet_ && is_quiet()) {
+            std::exchange(when_quiet_, nullptr)();
         }
         if (nodes_.empty()) {
             return false;

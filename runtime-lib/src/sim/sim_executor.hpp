@@ -4,14 +4,15 @@
 // several nodes also at times when something can, as messages are on their way meanwhile.
 
 #include <cstdint>
-#include <string>
+#include <functional>
+#include <map>
 #include <vector>
 
 #include <janus/detail/message/address.hpp>
 #include <janus/seams.hpp>
 
-#include "sim/deterministic_executor.hpp"
-#include "sim/node_variables.hpp"
+#include "actor/turn.hpp"
+#include "sim/manual_clock.hpp"
 #include "sim/ready_order.hpp"
 #include "sim/sim_events.hpp"
 #include "sim/sim_faults.hpp"
@@ -19,20 +20,32 @@
 
 namespace janus::detail {
 
+struct SimLimits {
+    std::int64_t milliseconds = INT64_MAX / 1'000'000; // then the program is told to end
+    std::uint64_t turns = UINT64_MAX;                  // then it panics
+};
+
 class SimExecutor final : public Executor {
 public:
-    struct Limits {
-        std::int64_t milliseconds; // of virtual time; then the program is told to end
-        std::uint64_t turns;       // then it panics
-    };
-
-    SimExecutor(ManualClock& clock, Timeline& timeline, SimEvents& events, std::uint64_t seed,
-                FaultKinds const& faults, Limits limits);
+    // With seed 0 actors take whole turns, in the order in which they became ready. The clock
+    // outlives it, and so do `events`, which are told of each turn.
+    explicit SimExecutor(ManualClock& clock, std::uint64_t seed = 0, FaultKinds const& faults = {},
+                         SimLimits limits = {}, SimEvents* events = nullptr);
 
     void ready(Runnable& runnable) noexcept override;
     bool run_until(bool (*done)(void*), void* context, std::int64_t due_nanoseconds) override;
     bool others_are_idle(Scheduler const& asking) noexcept override;
 
+    Timeline& timeline() noexcept { return timeline_; }
+    // Gives the node its number, the next one. Else it gets one when it first has something to run.
+    void add(Runtime& runtime) { node_of(&runtime); }
+    // A frozen node takes no turns, while time goes on and things arrive for it.
+    void freeze(std::size_t node);
+    void thaw(std::size_t node);
+    // No node has anything to run, frozen or not.
+    bool is_quiet() const noexcept;
+    // Calls it once, as soon as that is so.
+    void when_quiet(std::function<void()> call) { when_quiet_ = std::move(call); }
     // The node has crashed: nothing of it runs any more.
     void forget(Runtime const* runtime);
     // The time was over, and nobody waited for the end of the program.
@@ -40,6 +53,7 @@ public:
 
 private:
     std::size_t node_of(Runtime const* runtime);
+    TurnLimits next_limits();
     bool run_one();
     std::int64_t next_event() const noexcept;
     bool let_time_pass(std::int64_t limit);
@@ -52,14 +66,17 @@ private:
     bool chance(std::uint64_t one_in) { return random_.next() % one_in == 0; }
 
     ManualClock& clock_;
-    Timeline& timeline_;
-    SimEvents& events_;
+    Timeline timeline_;
+    SimEvents* const events_;
+    bool const has_whole_turns_;
+    std::uint64_t turns_ = 0;
     SeededRandom random_;
     ReadyOrder order_;
     FaultKinds const faults_;
-    Limits const limits_;
-    std::vector<Runtime*> nodes_; // null once crashed
-    NodeVariables variables_;
+    SimLimits const limits_;
+    std::vector<Runtime*> nodes_;                      // null once crashed
+    std::map<std::size_t, std::vector<Cell*>> frozen_; // what would be ready, by node
+    std::function<void()> when_quiet_;
     Address last_;
     bool told_to_end_ = false;
     bool cut_off_ = false;

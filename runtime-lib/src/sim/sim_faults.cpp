@@ -6,7 +6,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::array<std::pair<std::string_view, bool FaultKinds::*>, 8> words{
+constexpr std::array<std::pair<std::string_view, bool FaultKinds::*>, 9> words{
     {{"yield", &FaultKinds::yield},
      {"wake", &FaultKinds::wake},
      {"late", &FaultKinds::late},
@@ -14,7 +14,8 @@ constexpr std::array<std::pair<std::string_view, bool FaultKinds::*>, 8> words{
      {"store", &FaultKinds::store},
      {"refuse", &FaultKinds::refuse},
      {"net", &FaultKinds::net},
-     {"crash", &FaultKinds::crash}}};
+     {"crash", &FaultKinds::crash},
+     {"freeze", &FaultKinds::freeze}}};
 
 // Small seeds that follow each other make much the same first numbers; these do not.
 std::uint64_t scattered(std::uint64_t seed)
@@ -73,7 +74,7 @@ std::string FaultKinds::problem_with(std::string_view list)
 FaultKinds FaultKinds::chosen_by(std::uint64_t seed) const
 {
     SeededRandom random(scattered(seed));
-    FaultKinds chosen;
+    FaultKinds chosen = *this;
     for (auto const& [known, kind] : words) {
         bool const armed = random.next() >> 62 == 0;
         chosen.*kind = this->*kind && armed;
@@ -97,6 +98,9 @@ bool SimFaults::strikes(Site site) noexcept
         return kinds_.store && chance(8);
     case Site::commit_refused:
         return kinds_.refuse && chance(8);
+    case Site::bug_answers_twice:
+    case Site::bug_forgets_monitor:
+        return kinds_.planted == site && chance(4);
     }
     return false;
 }

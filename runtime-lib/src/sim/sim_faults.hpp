@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -12,7 +13,7 @@
 
 #include <janus/seams.hpp>
 
-#include "sim/deterministic_executor.hpp"
+#include "sim/seeded_random.hpp"
 #include "sim/timeline.hpp"
 
 namespace janus::detail {
@@ -27,6 +28,9 @@ struct FaultKinds {
     bool refuse = false; // writes are refused
     bool net = false;    // links between nodes are cut for a while, and connections end
     bool crash = false;  // nodes end, but for the first
+    bool freeze = false; // nodes stand still for a while
+    // For tests of the simulator: a bug that strikes now and then, whatever the seed.
+    std::optional<Faults::Site> planted;
 
     // `all`, `none` or some of the words with commas between. `all` leaves out
     // `refuse` and `crash`, which a program must expect.

@@ -9,9 +9,12 @@ class SimNetwork::SimStream final : public Stream {
 public:
     SimStream(SimNetwork& network, std::shared_ptr<Pipe> in, std::shared_ptr<Pipe> out)
         : network_(network), in_(std::move(in)), out_(std::move(out))
-    {}
+    {
+        ++network_.open_streams_;
+    }
     ~SimStream() override
     {
+        --network_.open_streams_;
         in_->reader = nullptr;
         in_->waiting.clear();
         network_.end(out_);
@@ -20,7 +23,8 @@ public:
     void read(std::function<void(std::string_view)> received) override
     {
         in_->reader = std::move(received);
-        network_.deliver(*in_);
+        auto const in = in_; // the reader may close this stream
+        network_.deliver(*in);
     }
     void write(std::string bytes) override { network_.write(out_, bytes); }
 
@@ -71,7 +75,8 @@ void SimNetwork::connect(std::size_t from, std::string const& address,
     };
     auto const listener = listeners_.find(address);
     std::size_t const to = listener == listeners_.end() ? from : listener->second.first;
-    bool const reaches = to != from && !cut_.contains({from, to}) && !cut_.contains({to, from});
+    bool const reaches =
+        listener != listeners_.end() && !cut_.contains({from, to}) && !cut_.contains({to, from});
     if (!reaches) {
         return answer(std::make_shared<std::unique_ptr<Stream>>());
     }

@@ -13,7 +13,7 @@
 
 #include <janus/detail/seams/net.hpp>
 
-#include "sim/deterministic_executor.hpp"
+#include "sim/seeded_random.hpp"
 #include "sim/timeline.hpp"
 
 namespace janus::detail {
@@ -34,6 +34,8 @@ public:
     void reset();
     // Its streams end at their other side.
     void close(std::size_t node);
+    // Each connection has two.
+    std::size_t open_streams() const noexcept { return open_streams_; }
 
 private:
     class NodeNet;
@@ -59,6 +61,7 @@ private:
 
     Timeline& timeline_;
     SeededRandom random_;
+    std::size_t open_streams_ = 0;
     std::map<std::string, std::pair<std::size_t, std::function<void(std::unique_ptr<Stream>)>>>
         listeners_;
     std::vector<std::weak_ptr<Pipe>> pipes_;

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/deterministic_executor.hpp"
+#include "sim/manual_clock.hpp"
 
 namespace janus::detail {
 

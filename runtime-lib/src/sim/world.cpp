@@ -1,10 +1,10 @@
 #include "sim/world.hpp"
 
-#include <map>
 #include <string>
 #include <utility>
 
 #include "node/node.hpp"
+#include "sim/invariants.hpp"
 
 namespace janus::detail {
 
@@ -22,53 +22,20 @@ std::string address_of_node(std::size_t number)
 
 } // namespace
 
-// A grain lives on the node with the highest hash of both, so that only those of a node that is
-// lost move. Each node has a view of its own: they learn of a loss at different times.
-class World::Placement final : public GrainPlacement {
-public:
-    explicit Placement(std::size_t self) : self_(self) {}
-
-    void add(std::size_t node, Cell* way) { ways_[node] = way; }
-    void remove(std::size_t node) { ways_.erase(node); }
-
-    Cell* node_of(GrainName const& grain) noexcept override
-    {
-        std::uint64_t key = 0xCBF29CE484222325U;
-        for (std::string_view const part : {grain.type, grain.key}) {
-            for (char const letter : part) {
-                key = (key ^ static_cast<unsigned char>(letter)) * 0x100000001B3U;
-            }
-        }
-        Cell* best = nullptr;
-        std::uint64_t highest = mixed(key + self_ + 1);
-        for (auto const& [node, way] : ways_) {
-            std::uint64_t const rank = mixed(key + node + 1);
-            if (rank > highest) {
-                highest = rank;
-                best = way;
-            }
-        }
-        return best;
-    }
-
-private:
-    std::size_t const self_;
-    std::map<std::size_t, Cell*> ways_;
-};
-
 struct World::Member {
     SeededRandom random;
     SimFaults faults;
     MemoryFileSystem files;
     std::unique_ptr<Stores> stores;
     std::unique_ptr<Net> net;
-    Placement placement;
+    ModelPlacement placement;
     std::unique_ptr<ActorSystem> system; // null once it has crashed
     Peers* peers = nullptr;
 
-    Member(std::size_t number, std::uint64_t seed, Timeline& timeline, FaultKinds const& kinds)
+    Member(std::size_t number, std::uint64_t seed, Timeline& timeline, FaultKinds const& kinds,
+           ModelPlacement::Hosts& hosts)
         : random(seed * 2 + 3 + number * 0x9E37), faults(timeline, seed, kinds, number),
-          placement(number)
+          placement(hosts, number)
     {}
 };
 
@@ -92,9 +59,9 @@ private:
 World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, SimEvents& events,
              ManualClock& clock)
     : seed_(seed), settings_(std::move(settings)), log_(log), output_(output), clock_(clock),
-      timeline_(clock),
-      executor_(clock, timeline_, events, seed, settings_.faults, settings_.limits),
-      random_(mixed(seed + 0xC1)), network_(timeline_, mixed(seed + 0x7E7))
+      executor_(clock, seed, settings_.faults, settings_.limits, &events),
+      timeline_(executor_.timeline()), random_(mixed(seed + 0xC1)),
+      network_(timeline_, mixed(seed + 0x7E7))
 {
     for (std::size_t i = 0; i < settings_.nodes; ++i) {
         start_node();
@@ -123,6 +90,9 @@ void World::plan_trouble()
     if (kinds.crash) {
         plan(&World::crash_one);
     }
+    if (kinds.freeze) {
+        plan(&World::freeze_one);
+    }
 }
 
 void World::cut_for_a_while()
@@ -135,6 +105,26 @@ void World::cut_for_a_while()
     network_.cut(from, to);
     timeline_.at(timeline_.now() + static_cast<std::int64_t>(random_.next() % 500'000'000),
                  Timeline::nobody, [this] { network_.heal(); });
+}
+
+void World::freeze_one()
+{
+    std::size_t const number = random_.next() % nodes_.size();
+    freeze(number, milliseconds(static_cast<std::int64_t>(random_.next() % 500)));
+}
+
+void World::freeze(std::size_t number, Duration time)
+{
+    executor_.freeze(number);
+    after(time, [this, number] { executor_.thaw(number); });
+}
+
+void World::heal()
+{
+    network_.heal();
+    for (std::size_t number = 0; number < nodes_.size(); ++number) {
+        executor_.thaw(number);
+    }
 }
 
 void World::crash_one()
@@ -160,28 +150,29 @@ World::~World()
 void World::start_node()
 {
     std::size_t const number = nodes_.size();
-    Member& made =
-        *nodes_.emplace_back(std::make_unique<Member>(number, seed_, timeline_, settings_.faults));
+    Member& made = *nodes_.emplace_back(
+        std::make_unique<Member>(number, seed_, timeline_, settings_.faults, hosts_));
     bool const is_alone = settings_.nodes == 1;
     if (!is_alone) {
         made.stores = std::make_unique<ModelStores>(store_, number);
+        made.net = network_.open(number);
     }
     made.system = std::make_unique<ActorSystem>(
         settings_.options, Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults,
-                                 &output_, &made.files, made.stores.get()});
+                                 &output_, &made.files, made.stores.get(), made.net.get()});
+    executor_.add(made.system->runtime());
     if (is_alone) {
         return;
     }
-    made.net = network_.open(number);
-    made.peers = &made.system->node().connect(
-        *made.net, {"sim", id_of(number), address_of_node(number)}, made.placement);
+    made.peers = &made.system->node().connect({"sim", id_of(number), address_of_node(number)},
+                                              made.placement);
     for (std::size_t other = 0; other < number; ++other) {
         Member& older = *nodes_[other];
         if (older.system != nullptr) {
             made.peers->joined(id_of(other), address_of_node(other));
-            made.placement.add(other, &made.peers->way_to(id_of(other)));
+            made.placement.add(other, made.peers->way_to(id_of(other)));
             older.peers->joined(id_of(number), address_of_node(number));
-            older.placement.add(number, &older.peers->way_to(id_of(number)));
+            older.placement.add(number, older.peers->way_to(id_of(number)));
         }
     }
 }
@@ -232,16 +223,57 @@ void World::tell_of_crash(std::size_t number)
         timeline_.at(timeline_.now() + after, other, [this, number, other] {
             nodes_[other]->placement.remove(number);
             nodes_[other]->peers->lost(id_of(number));
+            executor_.when_quiet([this] { note(violated_invariant(living())); });
         });
     }
 }
 
 void World::stop()
 {
+    timeline_.forget(Timeline::nobody); // no node may crash inside its own `stop`
+    heal();
     for (std::unique_ptr<Member> const& member : nodes_) {
         if (member->system != nullptr) {
             member->system->stop();
         }
+    }
+}
+
+void World::settle()
+{
+    std::vector<Peers*> const nodes = living();
+    if (nodes.empty()) {
+        return;
+    }
+    auto const is_at_rest = [](void* self) {
+        World const& world = *static_cast<World*>(self);
+        return world.executor_.is_quiet() && world.timeline_.is_quiet() &&
+               leak_after_stop(world.living()).empty();
+    };
+    // Long enough to learn of a crash, and to dial again.
+    executor_.run_until(is_at_rest, this, timeline_.now() + seconds(30).nanoseconds());
+    note(violated_invariant(nodes));
+    note(leak_after_stop(nodes));
+    if (network_.open_streams() > nodes.size() * (nodes.size() - 1)) {
+        note("more connections are open than there are pairs of nodes");
+    }
+}
+
+std::vector<Peers*> World::living() const
+{
+    std::vector<Peers*> all;
+    for (std::unique_ptr<Member> const& member : nodes_) {
+        if (member->peers != nullptr) {
+            all.push_back(member->peers);
+        }
+    }
+    return all;
+}
+
+void World::note(std::string violation)
+{
+    if (violation_.empty()) {
+        violation_ = std::move(violation);
     }
 }
 

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include <janus/detail/seams/file_system.hpp>
@@ -13,6 +14,7 @@
 #include <janus/seams.hpp>
 #include <janus/system.hpp>
 
+#include "sim/model_placement.hpp"
 #include "sim/model_store.hpp"
 #include "sim/sim_executor.hpp"
 #include "sim/sim_network.hpp"
@@ -26,7 +28,7 @@ public:
     struct Settings {
         std::size_t nodes = 1;
         FaultKinds faults{};
-        SimExecutor::Limits limits{600'000, 50'000'000};
+        SimLimits limits{600'000, 50'000'000};
         Options options{}; // of each node
     };
 
@@ -49,34 +51,47 @@ public:
     // It ends at once; the others learn of it after a while. Another one may take its place.
     void crash(std::size_t number);
     std::size_t start_another();
+    // It takes no turns for so long, as if its process were stopped; it stays a member.
+    void freeze(std::size_t number, Duration time);
+    // In one direction.
     void cut(std::size_t from, std::size_t to) { network_.cut(from, to); }
-    void heal() { network_.heal(); }
+    // Ends all cuts and freezes.
+    void heal();
+    SimNetwork& network() noexcept { return network_; }
 
-    // In an orderly way, the first one first.
+    // Heals everything, and stops the nodes in an orderly way, the first one first.
     void stop();
+    // After `stop`: lets the last bytes arrive, and looks for leaks.
+    void settle();
+    // The first invariant that did not hold, see invariants.hpp; empty if there was none.
+    std::string const& violation() const noexcept { return violation_; }
     // 1 if a root supervisor has given up, else 0.
     int exit_code();
 
 private:
-    class Placement;
     struct Member;
 
     void start_node();
     void tell_of_crash(std::size_t number);
     void plan_trouble();
     void cut_for_a_while();
+    void freeze_one();
     void crash_one();
+    std::vector<Peers*> living() const;
+    void note(std::string violation);
 
     std::uint64_t const seed_;
     Settings const settings_;
     Log& log_;
     Output& output_;
     ManualClock& clock_;
-    Timeline timeline_;
     SimExecutor executor_;
+    Timeline& timeline_;
     SeededRandom random_;
     SimNetwork network_;
     ModelStore store_;
+    ModelPlacement::Hosts hosts_;
+    std::string violation_;
     std::vector<std::unique_ptr<Member>> nodes_;
 };
 

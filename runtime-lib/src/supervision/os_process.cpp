@@ -182,9 +182,9 @@ Behaviour OsProcessActor::run(Mailbox<OneOf<OsProcess, OsEvent>>& inbox)
 {
     for (;;) {
         OneOf<OsProcess, OsEvent> message = co_await inbox.receive();
-        if (auto* const order = std::get_if<OsProcess>(&message.value)) {
+        if (auto* const order = get_if<OsProcess>(&message.value)) {
             handle(*order);
-        } else if (!handle(std::get<OsEvent>(message.value))) {
+        } else if (!handle(as<OsEvent>(message))) {
             co_return;
         }
     }

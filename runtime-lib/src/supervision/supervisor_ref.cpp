@@ -120,7 +120,7 @@ Address started_child(AnswerOf<Address> const& slot, String const& id)
     if (slot.result->is_ok()) {
         return **slot.result;
     }
-    auto const* const failed = std::get_if<AskError::Failed>(&slot.result->error().value);
+    auto const* const failed = get_if<AskError::Failed>(&slot.result->error().value);
     if (failed != nullptr && failed->name == no_such_child) {
         panic_no_child(id);
     }

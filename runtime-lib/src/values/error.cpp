@@ -30,7 +30,7 @@ bool AskError::maybe_executed() const
 
 String AskError::name() const
 {
-    if (auto const* const failed = std::get_if<Failed>(&value)) {
+    if (auto const* const failed = get_if<Failed>(&value)) {
         return failed->name;
     }
     return String(case_name(*this));
@@ -38,10 +38,10 @@ String AskError::name() const
 
 String ExitReason::to_text() const
 {
-    if (auto const* const failed = std::get_if<error>(&value)) {
+    if (auto const* const failed = get_if<error>(&value)) {
         return "error(" + failed->item0 + ")";
     }
-    if (auto const* const panicked = std::get_if<panic>(&value)) {
+    if (auto const* const panicked = get_if<panic>(&value)) {
         return "panic(" + panicked->item0 + ")";
     }
     return String(case_name(*this));

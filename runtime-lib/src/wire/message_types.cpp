@@ -36,6 +36,11 @@ WireMessage const* find_message_type(std::string_view name, std::uint32_t revisi
     return type;
 }
 
+std::string message_type_text(std::string_view name, std::uint32_t revision)
+{
+    return "revision " + std::to_string(revision) + " of '" + std::string(name) + "'";
+}
+
 std::vector<MessageTypeEntry> const& message_type_list()
 {
     static std::vector<MessageTypeEntry> const list = [] {

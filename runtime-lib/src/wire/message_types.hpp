@@ -3,6 +3,7 @@
 // may ask; types are added before `main`.
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -12,6 +13,9 @@ namespace janus::detail {
 
 // Null if the program does not know the type, or only other revisions of it.
 WireMessage const* find_message_type(std::string_view name, std::uint32_t revision) noexcept;
+
+// For the log.
+std::string message_type_text(std::string_view name, std::uint32_t revision);
 
 struct MessageTypeEntry {
     std::string_view name;

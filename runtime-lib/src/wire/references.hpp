@@ -4,6 +4,7 @@
 // calls it while it encodes or decodes, on the same thread; `send_answer` on any thread. A table
 // outlives all replies that were decoded with it.
 
+#include <atomic>
 #include <cstdint>
 
 #include <janus/bytes.hpp>
@@ -38,6 +39,9 @@ struct ActorName {
 
 class ReferenceTable {
 public:
+    // As other nodes call it.
+    virtual std::uint64_t this_node() const noexcept = 0;
+
     // -- encoding
     // From now on the other node may send to the actor. Never called for nobody.
     virtual ActorName export_actor(Address actor) = 0;
@@ -56,6 +60,9 @@ public:
 
     // By the clock that deadlines of requests are counted on, see `Scheduler`.
     virtual std::int64_t elapsed_milliseconds() noexcept = 0;
+
+    // Calls of the other node that were decoded and are not answered yet.
+    std::atomic<std::size_t> open_callers{0};
 
 protected:
     ~ReferenceTable() = default;

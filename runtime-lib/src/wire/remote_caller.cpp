@@ -40,11 +40,14 @@ public:
     RemoteCaller(std::uint64_t call, AnswerSlot& slot, AnswerType const& type,
                  ReferenceTable& table)
         : call_(call), slot_(slot), type_(type), table_(table)
-    {}
+    {
+        table_.open_callers.fetch_add(1, std::memory_order_relaxed);
+    }
 
     void answered() noexcept override
     {
         table_.send_answer(call_, encode_answer(slot_, type_, table_));
+        table_.open_callers.fetch_sub(1, std::memory_order_relaxed);
         drop_owner(slot_);
         delete this;
     }

@@ -263,6 +263,8 @@ void ValueReader::read_counted(std::string_view body, void* value, WireType cons
         return read_sum(body, value, type);
     case WireForm::actor:
         return read_actor(body, value, type);
+    case WireForm::pid:
+        return read_record(body, [&] { read_pid(*static_cast<Pid*>(value)); });
     default:
         return read_record(body, [&] { type.show(value, *this); });
     }
@@ -366,6 +368,13 @@ void ValueReader::read_actor(std::string_view body, void* value, WireType const&
             *static_cast<Address*>(value) = table_.import_actor(name, type.protocols());
         }
     }
+}
+
+void ValueReader::read_pid(Pid& pid)
+{
+    read("#1", pid.node);
+    read("#2", pid.number);
+    pid.node = pid.node == table_.this_node() ? 0 : pid.node;
 }
 
 bool ValueReader::expect(std::string_view name)

@@ -71,6 +71,7 @@ private:
     void read_content(WireKind kind, ByteCursor& from, void* value, WireType const& type);
     void read_sequence(std::string_view body, void* value, WireType const& type);
     void read_sum(std::string_view body, void* value, WireType const& type);
+    void read_pid(Pid& pid);
     void read_actor(std::string_view body, void* value, WireType const& type);
     void read_reply(u128 number, void* value, AnswerType const& answer);
     // Runs `read` on the fields in `bytes`.

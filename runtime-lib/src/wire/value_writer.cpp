@@ -168,6 +168,8 @@ void ValueWriter::write_body(void const* value, WireType const& type)
         return write_text(static_cast<Bytes const*>(value)->view());
     case WireForm::actor:
         return write_actor(*static_cast<Address const*>(value));
+    case WireForm::pid:
+        return write_pid(*static_cast<Pid const*>(value));
     case WireForm::sum:
         append_varint(bytes_, type.cases[type.count(value)]);
         break;
@@ -199,6 +201,12 @@ void ValueWriter::write_actor(Address actor)
         ActorName name = table_.export_actor(actor);
         wire_type<ActorName>.show(&name, *this);
     }
+}
+
+void ValueWriter::write_pid(Pid pid)
+{
+    write("#1", pid.node == 0 && pid.number != 0 ? table_.this_node() : pid.node);
+    write("#2", pid.number);
 }
 
 // The number of the call in the message, from 1 on; 0 answers nobody.

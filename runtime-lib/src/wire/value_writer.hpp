@@ -49,6 +49,7 @@ private:
     void write_text(std::string_view text);
     WireKind write_option(void const* value, WireType const& type);
     void write_reply(void const* value, AnswerType const& answer);
+    void write_pid(Pid pid);
     void write_actor(Address actor);
 
     ReferenceTable& table_;

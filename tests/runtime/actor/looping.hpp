@@ -29,7 +29,7 @@ struct LoopMsg {
         }
     };
     enum class Case : std::uint8_t { Limited, Plain, Forever, Ping };
-    std::variant<Limited, Plain, Forever, Ping> value;
+    janus::Variant<Limited, Plain, Forever, Ping> value;
 };
 
 class Looper {

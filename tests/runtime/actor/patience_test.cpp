@@ -25,7 +25,7 @@ struct PullMsg {
         }
     };
     enum class Case : std::uint8_t { Pull, Rest, Take };
-    std::variant<Pull, Rest, Take> value;
+    janus::Variant<Pull, Rest, Take> value;
 };
 
 constexpr std::int64_t day = 86'400; // seconds

@@ -91,7 +91,7 @@ struct ProbeMsg {
         Watch,
         Bind
     };
-    std::variant<Put, Take, Forget, Die, Wait, Pass, Twice, Flood, Watch, Bind> value;
+    janus::Variant<Put, Take, Forget, Die, Wait, Pass, Twice, Flood, Watch, Bind> value;
 };
 
 class Probe {

@@ -9,7 +9,7 @@
 #include <janus/actor.hpp>
 #include <janus/system.hpp>
 
-#include "sim/deterministic_executor.hpp"
+#include "sim/sim_executor.hpp"
 
 namespace virtual_world {
 
@@ -60,7 +60,7 @@ public:
 
 private:
     janus::detail::ManualClock clock_;
-    janus::detail::DeterministicExecutor executor_;
+    janus::detail::SimExecutor executor_;
     MiddleRandom random_;
 
     static janus::Options options()

@@ -162,7 +162,7 @@ struct Tree {
         }
     };
     enum class Case : std::uint8_t { Node, Leaf };
-    std::variant<Node, Leaf> value;
+    janus::Variant<Node, Leaf> value;
     friend bool operator==(Tree const& a, Tree const& b) { return a.value == b.value; }
 };
 

@@ -2,13 +2,13 @@
 // Grains in the shape the transpiler writes.
 
 #include <array>
-#include <variant>
 
 #include <boost/core/nvp.hpp>
 
 #include <janus/actor.hpp>
 #include <janus/grain.hpp>
 #include <janus/system.hpp>
+#include <janus/values/variant.hpp>
 
 namespace sample {
 
@@ -53,7 +53,7 @@ struct AccountMsg {
         Erase,
         Nest
     };
-    std::variant<Deposit, Balance, DepositAndTell, DepositAndCrash, AskOther, Erase, Nest> value;
+    janus::Variant<Deposit, Balance, DepositAndTell, DepositAndCrash, AskOther, Erase, Nest> value;
 };
 
 struct Nested {

@@ -15,8 +15,9 @@ namespace {
 std::string again(std::string const& text)
 {
     auto const value = JsonValue::parse(text);
-    return value.is_ok() ? value->to_text().to_std()
-                         : "error at " + std::to_string(std::get<0>(value.error().value).position);
+    return value.is_ok()
+               ? value->to_text().to_std()
+               : "error at " + std::to_string(janus::get<0>(value.error().value).position);
 }
 
 std::uint64_t bits_of(double number)

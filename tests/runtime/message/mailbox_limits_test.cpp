@@ -41,7 +41,7 @@ struct TextMsg {
         }
     };
     enum class Case : std::uint8_t { Keep, Pause, Count, Flood };
-    std::variant<Keep, Pause, Count, Flood> value;
+    janus::Variant<Keep, Pause, Count, Flood> value;
 };
 
 using janus::MailboxPolicy;

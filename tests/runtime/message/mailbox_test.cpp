@@ -16,7 +16,7 @@ struct LeftMsg {
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
     enum class Case : std::uint8_t { Go };
-    std::variant<Go> value;
+    janus::Variant<Go> value;
 };
 struct RightMsg {
     struct Go {
@@ -27,7 +27,7 @@ struct RightMsg {
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
     enum class Case : std::uint8_t { Go, Jump };
-    std::variant<Go, Jump> value;
+    janus::Variant<Go, Jump> value;
 };
 using Both = janus::OneOf<LeftMsg, RightMsg>;
 

@@ -25,7 +25,7 @@ struct NewsMsg {
         }
     };
     enum class Case : std::uint8_t { Item };
-    std::variant<Item> value;
+    janus::Variant<Item> value;
 };
 
 constexpr std::size_t senders = 4;

@@ -153,7 +153,7 @@ TEST_CASE("the tracer is told of messages, crashes and supervision", "[observe]"
 {
     KeptEvents events;
     janus::detail::ManualClock clock;
-    janus::detail::DeterministicExecutor executor(clock);
+    janus::detail::SimExecutor executor(clock);
     virtual_world::KeptLog log;
     janus::Options options;
     options.store = "memory";

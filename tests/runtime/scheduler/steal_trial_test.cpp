@@ -7,7 +7,7 @@
 #include "actor/life.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/steal_trial.hpp"
-#include "sim/deterministic_executor.hpp"
+#include "sim/sim_executor.hpp"
 
 using janus::detail::StealTrial;
 using Sample = StealTrial::Sample;
@@ -87,7 +87,7 @@ TEST_CASE("what was stolen without a gain is left to the others", "[scheduler]")
 {
     using namespace janus::detail;
     ManualClock clock;
-    DeterministicExecutor executor{clock};
+    SimExecutor executor{clock};
     virtual_world::KeptLog log;
     Runtime::Settings settings;
     settings.seams = janus::Seams{&clock, nullptr, &log, &executor};

@@ -54,7 +54,7 @@ struct BlockMsg {
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
     enum class Case : std::uint8_t { Block, Tell };
-    std::variant<Block, Tell> value;
+    janus::Variant<Block, Tell> value;
 };
 
 class Blocker {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "scheduler/timer_wheel.hpp"
-#include "sim/deterministic_executor.hpp"
+#include "sim/seeded_random.hpp"
 
 using janus::detail::TimerWheel;
 using janus::detail::WheelEntry;

@@ -24,10 +24,9 @@ public:
 
 struct Simulated {
     Simulated(std::uint64_t seed, std::string_view kinds)
-        : faults(timeline, seed, janus::detail::FaultKinds::named(kinds)),
-          executor(clock, timeline, events, seed, janus::detail::FaultKinds::named(kinds),
-                   {600'000, 1'000'000}),
-          random(seed)
+        : executor(clock, seed, janus::detail::FaultKinds::named(kinds), {600'000, 1'000'000},
+                   &events),
+          faults(executor.timeline(), seed, janus::detail::FaultKinds::named(kinds)), random(seed)
     {}
 
     template <class F> auto run(F program)
@@ -41,9 +40,8 @@ struct Simulated {
 
     janus::detail::ManualClock clock;
     janus::detail::SimEvents events;
-    janus::detail::Timeline timeline{clock};
-    janus::detail::SimFaults faults;
     janus::detail::SimExecutor executor;
+    janus::detail::SimFaults faults;
     janus::detail::SeededRandom random;
     virtual_world::KeptLog log;
 };

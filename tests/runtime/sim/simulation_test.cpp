@@ -82,9 +82,8 @@ Run run_with(std::uint64_t seed, janus::Task<> (*program)(Notes*) = two_senders)
     janus::detail::ManualClock clock;
     janus::detail::SimEvents events;
     auto const kinds = janus::detail::FaultKinds::named("all");
-    janus::detail::Timeline timeline(clock);
-    janus::detail::SimFaults faults(timeline, seed, kinds);
-    janus::detail::SimExecutor executor(clock, timeline, events, seed, kinds, {60'000, 10'000});
+    janus::detail::SimExecutor executor(clock, seed, kinds, {60'000, 10'000}, &events);
+    janus::detail::SimFaults faults(executor.timeline(), seed, kinds);
     janus::detail::SeededRandom random(seed);
     janus::Options options;
     options.store = "memory";

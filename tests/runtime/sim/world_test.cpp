@@ -2,115 +2,10 @@
 
 #include <catch2/catch.hpp>
 
-#include <janus/registry.hpp>
-
-#include "../actor/virtual_world.hpp"
-#include "../wire/sample_messages.hpp"
-#include "peer/peers.hpp"
-#include "sim/world.hpp"
-
-using janus::detail::World;
-using wire_sample::PortMsg;
+#include "peer/peer.hpp"
+#include "sample_cluster.hpp"
 
 namespace world_test {
-
-// Answers twice the number, and 0 never. Monitors the one it meets, and links with the others.
-class Port {
-public:
-    explicit Port(std::vector<std::string>* notes_ = nullptr) : notes(notes_) {}
-
-    janus::Behaviour run(janus::Mailbox<PortMsg>& inbox)
-    {
-        for (;;) {
-            PortMsg& message = co_await inbox.next();
-            if (janus::which(message) == PortMsg::Case::Count) {
-                auto& count = janus::as<PortMsg::Count>(message);
-                if (count.by == 0) {
-                    kept.push_back(std::move(count.reply));
-                } else {
-                    count.reply.send(2 * count.by);
-                }
-            } else if (janus::which(message) == PortMsg::Case::Meet) {
-                auto const& met = janus::as<PortMsg::Meet>(message);
-                janus::monitor(met.one);
-                for (auto const& other : met.others) {
-                    janus::link(other);
-                }
-            }
-        }
-    }
-    void on_down(janus::Pid, janus::ExitReason const& reason)
-    {
-        notes->push_back("down " + reason.to_text().to_std());
-    }
-    void on_stop(janus::ExitReason const& reason)
-    {
-        if (notes != nullptr) {
-            notes->push_back("stop " + reason.to_text().to_std());
-        }
-    }
-
-private:
-    std::vector<std::string>* const notes;
-    std::vector<janus::Reply<std::int64_t>> kept;
-};
-
-} // namespace world_test
-
-template <> struct janus::actor_traits<world_test::Port> {
-    using message = wire_sample::PortMsg;
-    static constexpr std::string_view name = "world_test.Port";
-};
-
-namespace {
-
-using world_test::Port;
-
-class Nowhere final : public janus::Output {
-public:
-    void standard(std::string_view) override {}
-    void error(std::string_view) override {}
-    void flush() override {}
-};
-
-struct Cluster {
-    virtual_world::KeptLog log;
-    Nowhere output;
-    janus::detail::SimEvents events;
-    janus::detail::ManualClock clock;
-    World world;
-
-    explicit Cluster(std::uint64_t seed, std::size_t nodes = 2, std::string_view faults = "none")
-        : world(seed, settings(nodes, faults), log, output, events, clock)
-    {}
-
-    static World::Settings settings(std::size_t nodes, std::string_view faults)
-    {
-        World::Settings made;
-        made.nodes = nodes;
-        made.faults = janus::detail::FaultKinds::named(faults);
-        made.options.store = "memory";
-        return made;
-    }
-    // An actor of another node, as if a message had brought the reference to it.
-    janus::ActorRef<PortMsg> on_node(std::size_t home, std::vector<std::string>* notes = nullptr)
-    {
-        auto const actor = world.node(home).spawn<Port>(notes);
-        world.peers(home).exported().add(actor.address());
-        janus::detail::Cell& way = world.peers(0).way_to(home + 1);
-        return janus::ActorRef<PortMsg>(
-            janus::detail::Address{&way, actor.address().generation, actor.address().number});
-    }
-};
-
-janus::Task<std::string> ask_port(janus::ActorRef<PortMsg> actor, std::int64_t number)
-{
-    auto asking = actor.ask(PortMsg::Count{number, {}}, janus::seconds(60));
-    janus::Result<std::int64_t> const answer = co_await asking;
-    co_return answer.is_ok() ? std::to_string(*answer) : answer.error().name().to_std();
-}
-
-} // namespace
 
 TEST_CASE("an ask crosses to another node, and its answer comes back", "[world]")
 {
@@ -118,7 +13,7 @@ TEST_CASE("an ask crosses to another node, and its answer comes back", "[world]"
         Cluster sim(seed, 2, "all");
         auto const far = sim.on_node(1);
         REQUIRE(sim.world.node(0).run([&] { return ask_port(far, 21); }) == "42");
-        sim.world.stop();
+        CHECK(sim.finish() == "");
     }
 }
 
@@ -132,7 +27,7 @@ TEST_CASE("who waits for a node that crashes is told that it is lost", "[world]"
         // From now on at once.
         REQUIRE(sim.world.node(0).run([&] { return ask_port(far, 1); }) == "NodeLost");
         CHECK(sim.clock.boot_nanoseconds() < 7'000'000'000);
-        sim.world.stop();
+        CHECK(sim.finish() == "");
     }
 }
 
@@ -154,7 +49,7 @@ TEST_CASE("a monitor tells once that the other node is lost, and a link ends its
     CHECK(near.is_alive());
     CHECK_FALSE(far.is_alive());
     CHECK_FALSE(linked.is_alive());
-    sim.world.stop();
+    CHECK(sim.finish() == "");
 }
 
 TEST_CASE("an actor that ends tells its watchers on other nodes", "[world]")
@@ -172,7 +67,7 @@ TEST_CASE("an actor that ends tells its watchers on other nodes", "[world]")
         co_await waiting;
     });
     CHECK(notes == std::vector<std::string>{"down normal"});
-    sim.world.stop();
+    CHECK(sim.finish() == "");
 }
 
 TEST_CASE("the same seed gives the same world", "[world]")
@@ -183,9 +78,91 @@ TEST_CASE("the same seed gives the same world", "[world]")
             Cluster sim(seed, 3, "all");
             auto const far = sim.on_node(2);
             REQUIRE(sim.world.node(0).run([&] { return ask_port(far, 4); }) == "8");
-            sim.world.stop();
+            CHECK(sim.finish() == "");
             digest = digest * 31 + sim.events.digest();
         }
     }
     CHECK(digests[0] == digests[1]);
 }
+
+TEST_CASE("a frozen node answers when it runs again, and others meanwhile", "[world]")
+{
+    Cluster sim(3, 3);
+    auto const frozen = sim.on_node(1);
+    auto const other = sim.on_node(2);
+    sim.world.freeze(1, janus::seconds(20));
+    CHECK(sim.world.node(0).run([&] { return ask_port(other, 1); }) == "2");
+    CHECK(sim.clock.boot_nanoseconds() < 2'000'000'000);
+    CHECK(sim.world.node(0).run([&] { return ask_port(frozen, 2); }) == "4");
+    CHECK(sim.clock.boot_nanoseconds() >= 20'000'000'000);
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("over a link that is cut one way the answer comes after healing", "[world]")
+{
+    Cluster sim(3);
+    auto const far = sim.on_node(1);
+    sim.pass(janus::seconds(2));
+    sim.world.cut(1, 0);
+    sim.world.after(janus::seconds(10), [&] { sim.world.heal(); });
+    CHECK(sim.world.node(0).run([&] { return ask_port(far, 2); }) == "4");
+    CHECK(sim.clock.boot_nanoseconds() >= 12'000'000'000);
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("actors of one number on two nodes have different pids", "[world]")
+{
+    Cluster sim(1, 3);
+    janus::Pid const one = sim.on_node(1).id();
+    janus::Pid const two = sim.on_node(2).id();
+    REQUIRE(one.number == two.number);
+    CHECK(one != two);
+    CHECK(one.to_text().to_std() == "<2/" + std::to_string(one.number) + ">");
+}
+
+TEST_CASE("an actor that has ended stays dead when a node joins", "[world]")
+{
+    Cluster sim(1);
+    auto const gone = sim.world.node(1).spawn<Port>();
+    gone.stop();
+    sim.pass(janus::seconds(1));
+    sim.world.start_another();
+    CHECK_FALSE(gone.is_alive());
+}
+
+// Asks, monitors and links over borders, whatever happens to the nodes meanwhile.
+static std::string first_violation(std::optional<janus::Faults::Site> planted)
+{
+    for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+        std::vector<std::string> notes;
+        Cluster sim(seed, 3, "all,crash", planted);
+        std::array const far{sim.on_node(1), sim.on_node(2)};
+        sim.world.node(0).spawn<Port>(&notes).tell(PortMsg::Meet{far[0], {far[1]}});
+        sim.world.node(0).spawn<Port>(&notes).tell(PortMsg::Meet{far[1], {}});
+        for (std::size_t i = 0; i < 4; ++i) {
+            sim.world.node(0).run([&] { return ask_port(far[i % 2], 3 - std::int64_t(i)); });
+        }
+        if (std::string const violation = sim.finish(); !violation.empty()) {
+            return violation;
+        }
+        for (auto const& [node, peer] : sim.world.peers(0).all()) {
+            REQUIRE(peer->open().calls == 0);
+        }
+    }
+    return {};
+}
+
+TEST_CASE("whatever happens to the nodes, the invariants hold and nothing leaks", "[world]")
+{
+    CHECK(first_violation({}) == "");
+}
+
+TEST_CASE("planted bugs are found within 100 seeds", "[world]")
+{
+    using Site = janus::Faults::Site;
+    CHECK(first_violation(Site::bug_answers_twice) == "node 1: an ask was answered twice");
+    CHECK(first_violation(Site::bug_forgets_monitor) ==
+          "node 1: a monitor of an actor on another node can never fire");
+}
+
+} // namespace world_test

@@ -3,11 +3,11 @@
 #include <array>
 #include <cstdint>
 #include <string_view>
-#include <variant>
 
 #include <janus/codec.hpp>
 #include <janus/detail/codec/old_state.hpp>
 #include <janus/detail/codec/stored_field.hpp>
+#include <janus/values/variant.hpp>
 
 namespace stored_names {
 
@@ -52,7 +52,7 @@ struct Retagged {
 
 template <class Only> struct OneCase {
     enum class Case : std::uint8_t { only };
-    std::variant<Only> value;
+    janus::Variant<Only> value;
 };
 struct Fresh {};
 struct New {};

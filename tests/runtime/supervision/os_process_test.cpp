@@ -42,7 +42,7 @@ struct ListenMsg {
         }
     };
     enum class Case : std::uint8_t { Text };
-    std::variant<Text> value;
+    janus::Variant<Text> value;
 };
 
 class Listener {
@@ -85,17 +85,17 @@ janus::Behaviour Listener::run(janus::Mailbox<janus::OneOf<OsOutput, ListenMsg>>
 {
     for (;;) {
         janus::OneOf<OsOutput, ListenMsg> message = co_await inbox.receive();
-        if (auto* const wanted = std::get_if<ListenMsg>(&message.value)) {
+        if (auto* const wanted = janus::get_if<ListenMsg>(&message.value)) {
             reply = std::move(janus::as<ListenMsg::Text>(*wanted).reply);
         } else {
-            auto const& output = std::get<OsOutput>(message.value);
-            if (auto const* const written = std::get_if<OsOutput::Output>(&output.value)) {
+            auto const& output = janus::as<OsOutput>(message);
+            if (auto const* const written = janus::get_if<OsOutput::Output>(&output.value)) {
                 text += written->data.view();
                 complete = complete || text.ends_with('\n');
-            } else if (auto const* const said = std::get_if<OsOutput::Errors>(&output.value)) {
+            } else if (auto const* const said = janus::get_if<OsOutput::Errors>(&output.value)) {
                 text += "[" + std::string(said->data.view()) + "]";
             } else {
-                text += "ended " + std::to_string(std::get<OsOutput::Ended>(output.value).code);
+                text += "ended " + std::to_string(janus::as<OsOutput::Ended>(output).code);
                 complete = true;
             }
         }

@@ -58,7 +58,7 @@ janus::Task<std::string> ask_while_down(Plan const* plan)
     janus::Result<std::int64_t> in_time = co_await patient;
     auto const& error = too_late.error();
     std::string text = error.name().to_std();
-    if (auto const* restarting = std::get_if<janus::AskError::Restarting>(&error.value)) {
+    if (auto const* restarting = janus::get_if<janus::AskError::Restarting>(&error.value)) {
         text += ' ' + std::to_string(restarting->after_ms);
     }
     co_return text + ", " + std::to_string(in_time.unwrap());

@@ -35,7 +35,7 @@ struct WorkerMsg {
     };
 
     enum class Case : std::uint8_t { Crash, Leave, Hang, Count };
-    std::variant<Crash, Leave, Hang, Count> value;
+    janus::Variant<Crash, Leave, Hang, Count> value;
 };
 
 class Worker {

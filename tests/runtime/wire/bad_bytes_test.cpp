@@ -1,5 +1,7 @@
 #include <catch2/catch.hpp>
 
+#include <variant>
+
 #include <janus/detail/codec/codec_format.hpp>
 
 #include "sample_messages.hpp"
@@ -85,13 +87,13 @@ TEST_CASE("another version of a message keeps what both know")
     INFO(nodes.a.reason << nodes.b.reason);
     REQUIRE(received != nullptr);
     auto old = janus::detail::open_envelope<PortMsg>(received);
-    auto& count = std::get<PortMsg::Count>(old.value);
+    auto& count = janus::as<PortMsg::Count>(old);
     CHECK(count.by == 4);
     CHECK(unknown.error() == String("NoReply")); // nobody there knows of it
     std::string const older = nodes.b.send(janus::detail::make_envelope<PortMsg>(std::move(count)));
     auto next = janus::detail::open_envelope<NextMsg>(nodes.a.receive(older, next_type));
-    CHECK(std::get<NextMsg::Count>(next.value).unit == String("new"));
-    std::get<NextMsg::Count>(next.value).reply.send(5);
+    CHECK(janus::as<NextMsg::Count>(next).unit == String("new"));
+    janus::as<NextMsg::Count>(next).reply.send(5);
     CHECK(caller.take().unwrap() == 5);
 }
 
@@ -106,7 +108,7 @@ TEST_CASE("a message of one of several protocols crosses inside another value")
     Either read;
     reader.read("either", read);
     REQUIRE(reader.reason().empty());
-    CHECK(std::get<NextMsg::Count>(std::get<NextMsg>(read.value).value).by == 4);
+    CHECK(std::get<NextMsg::Count>(janus::as<NextMsg>(read).value).by == 4);
 }
 
 TEST_CASE("a case that the other node does not know is unhandled there")

@@ -32,8 +32,8 @@ template <class Case> Case unpacked(Envelope* envelope)
 {
     REQUIRE(envelope != nullptr);
     PortMsg message = janus::detail::open_envelope<PortMsg>(envelope);
-    REQUIRE(std::holds_alternative<Case>(message.value));
-    return std::get<Case>(std::move(message.value));
+    REQUIRE(janus::get_if<Case>(&message.value) != nullptr);
+    return std::move(janus::as<Case>(message));
 }
 
 Cargo full_cargo()
@@ -73,7 +73,7 @@ TEST_CASE("every kind of value crosses to another node")
     Pair nodes;
     PortMsg::Load const sent{full_cargo(), AskError{AskError::Restarting{20}},
                              janus::ExitReason{janus::ExitReason::panic{String("P001")}},
-                             janus::Pid{17}};
+                             janus::Pid{17, 3}};
     std::string const bytes = nodes.a.send(packed(sent));
     auto const got = unpacked<PortMsg::Load>(nodes.b.receive(bytes, port_type));
     CHECK(got == sent);
@@ -263,4 +263,16 @@ TEST_CASE("a message of more than 64 MiB is not sent")
     load.cargo.text = String(std::string((std::size_t{64} << 20) + 1, 'x'));
     CHECK(nodes.a.send(packed(load)).empty());
     CHECK(nodes.a.reason.find("64 MiB") != std::string::npos);
+}
+
+TEST_CASE("a pid gains its node abroad and loses it at home", "[wire]")
+{
+    Pair nodes;
+    PortMsg::Load const sent{full_cargo(), {}, {}, janus::Pid{17}};
+    auto const abroad =
+        unpacked<PortMsg::Load>(nodes.b.receive(nodes.a.send(packed(sent)), port_type));
+    CHECK(abroad.pid == janus::Pid{17, 7});
+    auto const back =
+        unpacked<PortMsg::Load>(nodes.a.receive(nodes.b.send(packed(abroad)), port_type));
+    CHECK(back.pid == sent.pid);
 }

@@ -15,7 +15,7 @@ public:
     {
         for (;;) {
             PortMsg& message = co_await inbox.next();
-            if (auto* count = std::get_if<PortMsg::Count>(&message.value)) {
+            if (auto* count = janus::get_if<PortMsg::Count>(&message.value)) {
                 sum_ += count->by;
                 count->reply.send(sum_);
             } else {

@@ -107,7 +107,7 @@ struct PortMsg {
         }
     };
     enum class Case : std::uint8_t { Load, Count, Meet, Answer, Work };
-    std::variant<Load, Count, Meet, Answer, Work> value;
+    janus::Variant<Load, Count, Meet, Answer, Work> value;
 };
 
 } // namespace wire_sample

@@ -59,6 +59,7 @@ public:
     }
 
     // -- ReferenceTable
+    std::uint64_t this_node() const noexcept override { return number_; }
     ActorName export_actor(Address actor) override
     {
         auto const known = imported.find(actor.number);

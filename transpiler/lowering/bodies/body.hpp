@@ -153,6 +153,7 @@ private:
     cpp::Expr value(semantics::Expr& expression, Use use = use_read);
     cpp::Expr written(semantics::Expr& expression, Use use = use_read);
     void effect(semantics::Expr& expression);
+    cpp::Expr global_variable(semantics::Global const& variable) const;
     cpp::Expr global(semantics::Global const& read) const;
     cpp::Expr local(semantics::Expr const& expression, Use use);
     bool is_last_use(semantics::Expr const& read) const;
@@ -209,7 +210,7 @@ private:
     cpp::Expr call_builtin(semantics::Expr& expression);
     cpp::Expr static_builtin(semantics::Call const& made, std::string const& name,
                              std::vector<cpp::Expr> arguments) const;
-    cpp::Expr aside(std::string const& function, std::vector<cpp::Expr> arguments);
+    cpp::Expr blocking_call(std::string const& function, std::vector<cpp::Expr> arguments);
     cpp::Expr call_value(semantics::Expr& expression);
     cpp::Expr function_value(semantics::Expr& expression);
     static bool calls_back(std::span<semantics::Expr* const> arguments);

@@ -352,8 +352,8 @@ cpp::Expr Body::call_builtin(Expr& expression)
     bool const through_receiver =
         !function.owner && made.arguments.size() == function.parameters.size() + 1;
     if (!function.owner && !through_receiver) {
-        cpp::Expr called =
-            function.blocking ? aside(name, std::move(parts)) : cpp::call(name, std::move(parts));
+        cpp::Expr called = function.blocking ? blocking_call(name, std::move(parts))
+                                             : cpp::call(name, std::move(parts));
         if (!function.suspends)
             return called;
         return awaited(std::move(called), "auto", snake_case(function.name) + "_task",
@@ -384,7 +384,7 @@ cpp::Expr Body::call_builtin(Expr& expression)
 }
 
 /// A call of C++ that blocks its thread, on another one.
-cpp::Expr Body::aside(std::string const& function, std::vector<cpp::Expr> arguments)
+cpp::Expr Body::blocking_call(std::string const& function, std::vector<cpp::Expr> arguments)
 {
     cpp::Lambda call;
     call.parameters.push_back({"auto&...", "given", false});

@@ -123,7 +123,7 @@ void Body::test_literal(LiteralPattern& pattern, cpp::Expr const& subject, Bindi
 cpp::Expr Body::own_value(CasePattern const& pattern, cpp::Expr const& whole)
 {
     if (pattern.protocol)
-        return cpp::call("std::get<" + std::to_string(*pattern.protocol) + ">",
+        return cpp::call("janus::get<" + std::to_string(*pattern.protocol) + ">",
                          {cpp::field(whole, "value")});
     return pattern.error
                ? cpp::call("janus::as_error_of<" + module_.spell(pattern.error) + ">", {whole})

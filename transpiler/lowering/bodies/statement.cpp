@@ -105,7 +105,7 @@ void Body::let(Stmt& statement)
         cpp::Expr first = made.value ? value(*made.value, use_give)
                                      : cpp::construct(module_.spell(made.global->type), {});
         return add(cpp::expression(
-            cpp::method(cpp::name(module_.spell(*made.global)), "make", {std::move(first)})));
+            cpp::method(global_variable(*made.global), "make", {std::move(first)})));
     }
     if (made.pattern && made.pattern->kind == PatternKind::binding &&
         !as<BindingPattern>(*made.pattern).inner)

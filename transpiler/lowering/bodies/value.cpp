@@ -324,9 +324,16 @@ bool Body::is_last_use(Expr const& read) const
     return std::binary_search(last_uses_.begin(), last_uses_.end(), &read, std::less<>{});
 }
 
+cpp::Expr Body::global_variable(Global const& variable) const
+{
+    cpp::Expr name = cpp::name(module_.spell(variable));
+    bool const changes = variable.mutable_ || variable.deferred;
+    return changes ? cpp::call("janus::node_local", {std::move(name)}) : name;
+}
+
 cpp::Expr Body::global(Global const& read) const
 {
-    cpp::Expr name = cpp::name(module_.spell(read));
+    cpp::Expr name = global_variable(read);
     return read.deferred ? cpp::method(std::move(name), "value", {}) : name;
 }
 

@@ -115,7 +115,7 @@ private:
             std::string const part = locals_.make("message");
             entry.body.push_back(
                 cpp::declare("auto&", part,
-                             cpp::call("std::get<" + std::to_string(at) + ">",
+                             cpp::call("janus::get<" + std::to_string(at) + ">",
                                        {cpp::field(cpp::name(names_.message), "value")})));
             entry.body.push_back(choose_case(actor_.protocols[at], part, falls));
             locals_.close();

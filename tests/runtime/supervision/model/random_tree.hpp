@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "rules.hpp"
-#include "sim/deterministic_executor.hpp"
+#include "sim/seeded_random.hpp"
 
 namespace supervision_model {
 

@@ -3,6 +3,7 @@
 #include <janus/system.hpp>
 
 #include "checker.hpp"
+#include "sim/sim_executor.hpp"
 #include "troubled.hpp"
 
 namespace supervision_model {
@@ -102,7 +103,7 @@ ScenarioResult run_scenario(std::uint64_t seed, bool keeps_lines)
     Stage stage(seed);
     Checker checker(*stage.root, keeps_lines);
     janus::detail::ManualClock clock;
-    janus::detail::DeterministicExecutor executor(clock, seed);
+    janus::detail::SimExecutor executor(clock, seed);
     janus::detail::SeededRandom random(seed);
     NoLog log;
     janus::Options options;

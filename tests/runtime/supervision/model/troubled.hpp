@@ -28,7 +28,7 @@ struct TroubleMsg {
     };
 
     enum class Case : std::uint8_t { Crash, Leave, Work };
-    std::variant<Crash, Leave, Work> value;
+    janus::Variant<Crash, Leave, Work> value;
 };
 
 // What the actors of a run share; all of it on one thread.

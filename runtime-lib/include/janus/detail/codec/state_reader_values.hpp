@@ -324,8 +324,9 @@ bool StateReader::read_case(std::uint32_t tag, std::string_view body, T& value,
         if (detail::field_tag(detail::case_keys<T>()[index]) != tag) {
             return false;
         }
-        using Payload = std::variant_alternative_t<index, decltype(value.value)>;
-        auto& payload = value.value.template emplace<index>(Payload{});
+        using Payload = typename detail::CasesOf<decltype(value.value)>::template At<index>;
+        value.value = Payload{};
+        auto& payload = janus::as<Payload>(value);
         read_nested(body, [&] {
             if constexpr (detail::Record<std::remove_reference_t<decltype(payload)>>) {
                 payload.serialize(*this, 0u);
@@ -338,7 +339,7 @@ bool StateReader::read_case(std::uint32_t tag, std::string_view body, T& value,
 
 template <class T> void StateReader::read_sum(std::string_view body, T& value)
 {
-    constexpr std::size_t count = std::variant_size_v<decltype(value.value)>;
+    constexpr std::size_t count = detail::CasesOf<decltype(value.value)>::count;
     detail::ByteCursor from(body);
     u128 const tag = from.varint();
     UnknownFields* const outer = kept_;

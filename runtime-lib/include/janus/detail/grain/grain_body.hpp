@@ -4,7 +4,6 @@
 // for all grains is in GrainActivation.
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <tuple>
 #include <type_traits>
@@ -16,6 +15,16 @@
 #include <janus/detail/grain/grain_activation.hpp>
 #include <janus/mailbox.hpp>
 #include <janus/values/text.hpp>
+
+namespace janus {
+
+// Leads to all the code that activates and stores a grain. The module that declares the grain
+// instantiates it, so that those who only use the grain need not.
+template <class T> struct grain_table {
+    static detail::GrainType const& type();
+};
+
+} // namespace janus
 
 namespace janus::detail {
 
@@ -39,7 +48,7 @@ template <class T> constexpr bool is_durable()
 
 // The values behind the references that `janus_session` gives.
 template <class... Parts> std::tuple<Parts...> values_of(std::tuple<Parts&...>);
-template <class T> using Session = decltype(values_of(std::declval<T&>().janus_session()));
+template <class T> using SessionFields = decltype(values_of(std::declval<T&>().janus_session()));
 
 template <class T> class GrainBody final : public Grain {
     using Message = typename actor_traits<T>::message;
@@ -140,7 +149,7 @@ private:
         activation().restore(*this);
         if constexpr (requires { actor_->janus_session(); }) {
             if (auto const kept = activation().session()) {
-                actor_->janus_session() = *static_cast<Session<T> const*>(kept.get());
+                actor_->janus_session() = *static_cast<SessionFields<T> const*>(kept.get());
             }
         }
         if constexpr (requires { actor_->on_start(); }) {
@@ -171,7 +180,8 @@ private:
             co_await hook;
         }
         if constexpr (requires { actor_->janus_session(); }) {
-            activation().keep_session(std::make_shared<Session<T> const>(actor_->janus_session()));
+            activation().keep_session(
+                std::make_shared<SessionFields<T> const>(actor_->janus_session()));
         }
         Saving saving(activation());
         co_await saving;
@@ -180,7 +190,7 @@ private:
     Mailbox<Message> inbox_;
     [[no_unique_address]] InterleavedRuns<T, Message> interleaved_;
     Key key_;
-    std::optional<T> actor_;
+    Option<T> actor_;
 };
 
 template <class T>
@@ -273,8 +283,7 @@ template <class T> inline GrainTypeMark const grain_type_mark{grain_type_of<T>};
 
 template <class T> GrainType const& grain_type()
 {
-    (void)&grain_type_mark<T>;
-    return grain_type_of<T>;
+    return grain_table<T>::type();
 }
 
 // Raises a panic: the key nests deeper than the codec allows.
@@ -295,3 +304,9 @@ template <class T, class... Parts> Body* make_guard_of(Cell& cell, Parts const&.
 }
 
 } // namespace janus::detail
+
+template <class T> janus::detail::GrainType const& janus::grain_table<T>::type()
+{
+    (void)&detail::grain_type_mark<T>;
+    return detail::grain_type_of<T>;
+}

@@ -7,11 +7,11 @@
 
 #include <atomic>
 #include <cstdint>
-#include <optional>
 #include <utility>
 
 #include <janus/detail/memory/memory_pool.hpp>
 #include <janus/detail/message/cell.hpp>
+#include <janus/option.hpp>
 #include <janus/result.hpp>
 #include <janus/values/ask_error.hpp>
 
@@ -100,7 +100,7 @@ inline void wait_with(AnswerSlot& slot, Cell& waiter) noexcept
 }
 
 template <class T> struct AnswerOf final : AnswerSlot {
-    std::optional<Result<T>> result;
+    Option<Result<T>> result;
 
     AnswerOf() : AnswerSlot(own_operations) {}
 

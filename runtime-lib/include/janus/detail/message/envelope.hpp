@@ -140,9 +140,7 @@ template <class M, class P> Envelope* make_envelope(P&& content)
     envelope->weight = weight_of_bytes(size + footprint(content));
     void* const payload = payload_of<M>(envelope);
     if constexpr (CaseOf<std::remove_cvref_t<P>, M>) {
-        using Value = decltype(M::value);
-        ::new (payload)
-            M{Value(std::in_place_type<std::remove_cvref_t<P>>, std::forward<P>(content))};
+        ::new (payload) M{decltype(M::value)(std::forward<P>(content))};
     } else {
         ::new (payload) M(std::forward<P>(content));
     }

@@ -2,29 +2,31 @@
 // Whole messages: several protocols in one mailbox (`OneOf`), taking a message out of its envelope,
 // and dead-lettering one that no arm matched. In an actor only.
 
-#include <optional>
 #include <string_view>
 #include <type_traits>
 #include <utility>
-#include <variant>
 
 #include <janus/detail/message/envelope.hpp>
 #include <janus/detail/scheduler/current.hpp>
+#include <janus/option.hpp>
 #include <janus/reply.hpp>
 #include <janus/string.hpp>
 #include <janus/values/text.hpp>
 #include <janus/values/type_info.hpp>
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
 // The message type of an actor that serves several protocols. `value.index()` tells which one.
 template <class... Messages> struct OneOf {
-    std::variant<Messages...> value;
+    Variant<Messages...> value;
 
     friend bool operator==(OneOf const&, OneOf const&) = default;
     String to_text() const
     {
-        return std::visit([](auto const& message) { return janus::to_text(message); }, value);
+        String text;
+        detail::visit_case(*this, [&](auto const& message) { text = janus::to_text(message); });
+        return text;
     }
 };
 
@@ -58,7 +60,7 @@ template <class... Messages> struct is_one_of<OneOf<Messages...>> : std::true_ty
 template <class... Messages>
 OneOf<Messages...> take_one_of(Envelope& envelope, std::type_identity<OneOf<Messages...>>)
 {
-    std::optional<OneOf<Messages...>> message;
+    Option<OneOf<Messages...>> message;
     auto take = [&]<class M>(std::type_identity<M>) {
         if (envelope.operations == &payload_operations<M>) {
             message.emplace(OneOf<Messages...>{std::move(*static_cast<M*>(envelope.payload()))});
@@ -107,15 +109,13 @@ template <class M> void fail_replies(M& message, AskError const& error)
 {
     FailReplies visitor{error};
     if constexpr (is_one_of<M>::value) {
-        std::visit([&](auto& content) { fail_replies(content, error); }, message.value);
+        visit_case(message, [&](auto& content) { fail_replies(content, error); });
     } else if constexpr (Sum<M>) {
-        std::visit(
-            [&](auto& content) {
-                if constexpr (requires { content.serialize(visitor, 0U); }) {
-                    content.serialize(visitor, 0U);
-                }
-            },
-            message.value);
+        visit_case(message, [&](auto& content) {
+            if constexpr (requires { content.serialize(visitor, 0U); }) {
+                content.serialize(visitor, 0U);
+            }
+        });
     }
 }
 
@@ -128,7 +128,7 @@ void dead_letter_unmatched(std::string_view type_name, std::string_view case_nam
 template <class M> void unhandled(M& message)
 {
     if constexpr (detail::is_one_of<M>::value) {
-        std::visit([](auto& content) { unhandled(content); }, message.value);
+        detail::visit_case(message, [](auto& content) { unhandled(content); });
     } else {
         detail::fail_replies(message, AskError{AskError::Unhandled{}});
         detail::dead_letter_unmatched(detail::name_of_type<M>(), detail::name_of_case<M>(&message));

@@ -37,7 +37,7 @@ template <class... Messages> std::size_t number_of_case(OneOf<Messages...> const
     std::size_t found = 0;
     auto look = [&]<class M>(std::type_identity<M>) {
         if (protocol++ == message.value.index()) {
-            found = before + number_of_case(*std::get_if<M>(&message.value));
+            found = before + number_of_case(*get_if<M>(&message.value));
         }
         before += count_cases<M>();
     };

@@ -6,12 +6,12 @@
 #include <atomic>
 #include <exception>
 #include <memory>
-#include <optional>
 #include <type_traits>
 #include <utility>
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/behaviour.hpp>
+#include <janus/option.hpp>
 #include <janus/task.hpp>
 #include <janus/values/unit.hpp>
 
@@ -28,7 +28,7 @@ Runtime& runtime_of(ActorSystem& system);
 template <class T> struct Outcome {
     using Value = std::conditional_t<std::is_void_v<T>, Unit, T>;
 
-    std::optional<Value> value;
+    Option<Value> value;
     std::exception_ptr failure;
     std::atomic<bool> done{false};
 };

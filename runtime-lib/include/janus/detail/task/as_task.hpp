@@ -12,10 +12,6 @@ namespace janus {
 
 namespace detail {
 
-inline Task<> finished_task()
-{
-    co_return;
-}
 template <class T> Task<T> finished_task(T value)
 {
     co_return value;
@@ -29,7 +25,7 @@ template <class F> auto as_task(F function)
         using Result = std::invoke_result_t<F&, Arguments...>;
         if constexpr (std::is_void_v<Result>) {
             std::invoke(function, std::forward<Arguments>(arguments)...);
-            return detail::finished_task();
+            return Task<>();
         } else {
             return detail::finished_task<std::decay_t<Result>>(
                 std::invoke(function, std::forward<Arguments>(arguments)...));

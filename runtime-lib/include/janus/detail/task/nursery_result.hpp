@@ -9,13 +9,13 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
-#include <variant>
 
 #include <boost/core/nvp.hpp>
 
 #include <janus/error.hpp>
 #include <janus/result.hpp>
 #include <janus/values/type_info.hpp>
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
@@ -39,7 +39,7 @@ struct NurseryResult {
 
     enum class Case : std::uint8_t { success, child_failed, cancelled };
 
-    std::variant<success, child_failed, cancelled> value;
+    Variant<success, child_failed, cancelled> value;
 
     friend bool operator==(NurseryResult const&, NurseryResult const&) = default;
 };

@@ -10,12 +10,12 @@
 #include <exception>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <type_traits>
 #include <utility>
 
 #include <janus/detail/message/cell.hpp>
 #include <janus/detail/message/suspend.hpp>
+#include <janus/option.hpp>
 #include <janus/task.hpp>
 #include <janus/values/unit.hpp>
 
@@ -81,7 +81,7 @@ public:
 
 private:
     F function_;
-    std::optional<Value> value_;
+    Option<Value> value_;
     std::exception_ptr failure_;
 };
 

@@ -41,7 +41,8 @@ enum class WireForm : std::uint8_t {
     option,
     wrapper, // Box, Unique: looks like its content
     actor,
-    reply
+    reply,
+    pid
 };
 
 struct AnswerType;
@@ -220,8 +221,6 @@ template <class T> void show_parts(void const* place, PartVisitor& visitor)
         } else {
             visitor.field("#1", &whole.error(), wire_type<typename T::error_type>);
         }
-    } else if constexpr (std::is_same_v<T, Pid>) {
-        visitor.field("number", &whole.number, wire_type<decltype(whole.number)>);
     } else if constexpr (Sum<T> || is_one_of<T>::value) {
         visit_case(whole, [&](auto& payload) { show_case(payload, visitor); });
     } else {
@@ -273,19 +272,21 @@ template <class T> void make_element(T& collection, std::size_t index, PartVisit
     }
 }
 
-template <class T, std::size_t... indexes>
-void make_case(T& sum, std::size_t index, PartVisitor& visitor, std::index_sequence<indexes...>)
+template <class Payload, class T> void make_case(T& sum, PartVisitor& visitor)
 {
-    auto const make = [&]<std::size_t one>(std::integral_constant<std::size_t, one>) {
-        using Payload = std::variant_alternative_t<one, decltype(sum.value)>;
-        if constexpr (HasDefault<Payload>) {
-            show_case(sum.value.template emplace<one>(Payload{}), visitor);
-        } else {
-            visitor.field("a value without defaults", &sum, no_wire_type);
-        }
-        return true;
-    };
-    (void)((index == indexes && make(std::integral_constant<std::size_t, indexes>{})) || ...);
+    if constexpr (HasDefault<Payload>) {
+        sum.value = Payload{};
+        show_case(janus::as<Payload>(sum), visitor);
+    } else {
+        visitor.field("a value without defaults", &sum, no_wire_type);
+    }
+}
+
+template <class T, template <class...> class V, class... Cases>
+void make_case_at(T& sum, V<Cases...> const&, std::size_t index, PartVisitor& visitor)
+{
+    std::size_t i = 0;
+    (void)((i++ == index && (make_case<Cases>(sum, visitor), true)) || ...);
 }
 
 template <class T> void make_part(void* place, std::size_t index, PartVisitor& visitor)
@@ -313,8 +314,7 @@ template <class T> void make_part(void* place, std::size_t index, PartVisitor& v
         }
         show_parts<T>(place, visitor);
     } else {
-        make_case(value, index, visitor,
-                  std::make_index_sequence<std::variant_size_v<decltype(value.value)>>{});
+        make_case_at(value, value.value, index, visitor);
     }
 }
 
@@ -343,7 +343,7 @@ template <std::size_t count> constexpr std::array<std::uint32_t, count> numbered
 }
 inline constexpr auto result_tags = numbered_tags<2>();
 template <class T>
-inline constexpr auto protocol_tags = numbered_tags<std::variant_size_v<decltype(T::value)>>();
+inline constexpr auto protocol_tags = numbered_tags<CasesOf<decltype(T::value)>::count>();
 
 template <class T> inline constexpr bool is_actor_ref = false;
 template <class M> inline constexpr bool is_actor_ref<ActorRef<M>> = true;
@@ -372,7 +372,9 @@ template <class T> constexpr WireForm wire_form()
         return WireForm::reply;
     } else if constexpr (ResultShape<T> || (Sum<T> && HasTypeInfo<T>) || is_one_of<T>::value) {
         return WireForm::sum;
-    } else if constexpr (Record<T> || TupleShape<T> || std::is_same_v<T, Pid>) {
+    } else if constexpr (std::is_same_v<T, Pid>) {
+        return WireForm::pid;
+    } else if constexpr (Record<T> || TupleShape<T>) {
         return WireForm::record;
     }
     return WireForm::none;

@@ -1,0 +1,28 @@
+#include "peer/rejections.hpp"
+
+#include <algorithm>
+
+namespace janus::detail {
+
+void Rejections::add(Rejected what, std::string line)
+{
+    constexpr std::size_t longest_line = 300;
+    constexpr std::size_t most_lines = 64; // of one kind
+    line.resize(std::min(line.size(), longest_line));
+    std::replace_if(
+        line.begin(), line.end(), [](unsigned char letter) { return letter < ' '; }, '?');
+    LockGuard const guard(lock_);
+    Kind& kind = kinds_[static_cast<std::size_t>(what)];
+    ++kind.count;
+    if (kind.logged.size() < most_lines && kind.logged.insert(line).second) {
+        log_.write(LogLevel::warning, line);
+    }
+}
+
+std::uint64_t Rejections::count(Rejected what)
+{
+    LockGuard const guard(lock_);
+    return kinds_[static_cast<std::size_t>(what)].count;
+}
+
+} // namespace janus::detail

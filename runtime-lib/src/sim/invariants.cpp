@@ -1,0 +1,127 @@
+#include "sim/invariants.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/core.h>
+
+#include "actor/extras.hpp"
+#include "peer/peer.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Simulated nodes are all honest, so one that must be rejected has a bug.
+std::string broken_protocol(Peers& node)
+{
+    if (node.rejections().count(Rejected::answer) != 0) {
+        return "an ask was answered twice";
+    }
+    return node.rejections().count(Rejected::frame) != 0 ? "a damaged frame has come" : "";
+}
+
+std::string kept_for(NodeId other, Peer::Open const& open)
+{
+    if (open.frames + open.calls + open.watching + open.watched + open.links == 0) {
+        return {};
+    }
+    return fmt::format("{} frames, {} calls, {} monitors and {} links are left for node {}",
+                       open.frames, open.calls, open.watching + open.watched, open.links, other);
+}
+
+std::string disagreement(NodeId other, Peer::Open const& here, Peer::Open const& there)
+{
+    bool const has_arrived = here.frames + there.frames == 0;
+    if (!has_arrived || (here.calls == there.callers && here.watching == there.watched)) {
+        return {};
+    }
+    return fmt::format("it waits for {} answers and {} monitors, but node {} knows of {} and {}",
+                       here.calls, here.watching, other, there.callers, there.watched);
+}
+
+std::string unbalanced_pair(Peers& node, std::span<Peers* const> nodes)
+{
+    std::string found;
+    for (auto const& [id, peer] : node.all()) {
+        auto const other = std::find_if(nodes.begin(), nodes.end(),
+                                        [id = id](Peers* one) { return one->self().id == id; });
+        if (!peer->is_member()) {
+            found = kept_for(id, peer->open());
+        } else if (other != nodes.end()) {
+            found = disagreement(id, peer->open(), (*other)->all().at(node.self().id)->open());
+        }
+        if (!found.empty()) {
+            break;
+        }
+    }
+    return found;
+}
+
+// Looks at the actors themselves, not at what the peers believe of them.
+std::string forgotten_monitor(Peers& node)
+{
+    std::set<std::uint64_t> awaited;
+    std::set<std::uint64_t> held; // a grain may have come to this node
+    bool signals_wait = false;    // a grain takes none while it commits
+    node.runtime().for_each_cell([&](Cell& cell) {
+        Signal const* const signal = cell.signals.load(std::memory_order_relaxed);
+        signals_wait = signals_wait || (signal != nullptr && signal != no_signals);
+        if (cell.extras == nullptr) {
+            return;
+        }
+        for (auto const& [number, watched] : cell.extras->watching) {
+            if (is_elsewhere(watched.target)) {
+                awaited.insert(number);
+            }
+        }
+        for (auto const& [number, watcher] : cell.extras->monitors) {
+            held.insert(number);
+        }
+    });
+    auto const peers = node.all();
+    auto const can_fire = [&](std::uint64_t number) {
+        return held.contains(number) ||
+               std::any_of(peers.begin(), peers.end(),
+                           [&](auto const& peer) { return peer.second->has_monitor(number); });
+    };
+    return signals_wait || std::all_of(awaited.begin(), awaited.end(), can_fire)
+               ? ""
+               : "a monitor of an actor on another node can never fire";
+}
+
+std::string on_node(Peers const& node, std::string const& violation)
+{
+    return fmt::format("node {}: {}", node.self().id, violation);
+}
+
+} // namespace
+
+std::string violated_invariant(std::span<Peers* const> nodes)
+{
+    for (Peers* const node : nodes) {
+        for (std::string const& found :
+             {broken_protocol(*node), unbalanced_pair(*node, nodes), forgotten_monitor(*node)}) {
+            if (!found.empty()) {
+                return on_node(*node, found);
+            }
+        }
+    }
+    return {};
+}
+
+std::string leak_after_stop(std::span<Peers* const> nodes)
+{
+    for (Peers* const node : nodes) {
+        for (auto const& [id, peer] : node->all()) {
+            Peer::Open open = peer->open();
+            open.calls = 0; // a module-level variable may hold their replies
+            if (std::string const found = kept_for(id, open); !found.empty()) {
+                return on_node(*node, found);
+            }
+        }
+    }
+    return {};
+}
+
+} // namespace janus::detail

@@ -1,0 +1,24 @@
+#pragma once
+// ManualClock: virtual time, which stands still until it is moved. One thread uses it.
+
+#include <cstdint>
+
+#include <janus/seams.hpp>
+
+namespace janus::detail {
+
+class ManualClock final : public Clock {
+public:
+    std::int64_t boot_nanoseconds() noexcept override { return now_; }
+    std::int64_t wall_nanoseconds() noexcept override { return wall_start_ + now_; }
+    void advance_to(std::int64_t nanoseconds) noexcept
+    {
+        now_ = nanoseconds > now_ ? nanoseconds : now_;
+    }
+
+private:
+    static constexpr std::int64_t wall_start_ = 1'700'000'000'000'000'000;
+    std::int64_t now_ = 0;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,34 @@
+#pragma once
+// SeededRandom: the same numbers for the same seed, on every build. One thread uses it.
+
+#include <cstdint>
+
+#include <janus/seams.hpp>
+
+namespace janus::detail {
+
+// The last step of splitmix64: near values become distant ones.
+constexpr std::uint64_t mixed(std::uint64_t value) noexcept
+{
+    value = (value ^ (value >> 30)) * 0xBF58476D1CE4E5B9U;
+    value = (value ^ (value >> 27)) * 0x94D049BB133111EBU;
+    return value ^ (value >> 31);
+}
+
+// xorshift64*; a seed of 0 is replaced.
+class SeededRandom final : public Random {
+public:
+    explicit SeededRandom(std::uint64_t seed) : state_(seed == 0 ? 0x9E3779B97F4A7C15U : seed) {}
+    std::uint64_t next() noexcept override
+    {
+        state_ ^= state_ >> 12;
+        state_ ^= state_ << 25;
+        state_ ^= state_ >> 27;
+        return state_ * 0x2545F4914F6CDD1DU;
+    }
+
+private:
+    std::uint64_t state_;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,173 @@
+// What a node does with bytes that no honest node of its program would send.
+
+#include <catch2/catch.hpp>
+
+#include "peer/frames.hpp"
+#include "sample_cluster.hpp"
+#include "wire/message_types.hpp"
+
+#include "../wire/two_nodes.hpp"
+
+namespace world_test {
+
+namespace {
+
+using namespace janus::detail;
+
+// Is told to the first node as its member 9, and says whatever a test likes.
+class Impostor {
+public:
+    Cluster sim{1};
+    two_nodes::Node table{9};
+
+    Impostor() : net_(sim.world.network().open(8)) { sim.world.peers(0).joined(9, "nowhere"); }
+
+    static Hello hello() { return {.cluster = "sim", .node = 9, .types = message_type_digest()}; }
+    // On a connection of its own.
+    void say(std::string const& bytes)
+    {
+        reader_ = FrameReader();
+        is_closed = false;
+        net_->connect("node 1", [&](std::unique_ptr<Stream> made) {
+            stream_ = std::move(made);
+            stream_->write(bytes);
+            stream_->read([this](std::string_view piece) { take(piece); });
+        });
+        sim.pass(janus::seconds(2));
+    }
+    // The name of the error that an ask with this frame gets.
+    std::string ask(MessageFrame frame)
+    {
+        two_nodes::Caller<std::int64_t> caller;
+        frame.content =
+            janus::Bytes(table.send(make_envelope<PortMsg>(PortMsg::Count{1, caller.reply()})));
+        say(to_frame(hello()) + to_frame(frame));
+        return caller.error().to_std();
+    }
+    ActorName exported(janus::ActorRef<PortMsg> const& actor)
+    {
+        sim.world.peers(0).exported().add(actor.address());
+        return {1, actor.address().number, actor.address().generation, {}, {}};
+    }
+    std::uint64_t count(Rejected what) { return sim.world.peers(0).rejections().count(what); }
+    std::ptrdiff_t logged(std::string_view part) const
+    {
+        return std::count_if(sim.log.lines().begin(), sim.log.lines().end(),
+                             [&](std::string const& line) { return line.find(part) != line.npos; });
+    }
+
+    bool is_closed = false;
+
+private:
+    void take(std::string_view piece)
+    {
+        is_closed = piece.empty();
+        reader_.add(piece);
+        while (auto const frame = reader_.next()) {
+            if (auto const answer = frame->as<AnswerFrame>()) {
+                if (auto const call = table.calls.extract(answer->call)) {
+                    call.mapped().answer(answer->content.view(), table);
+                }
+            }
+        }
+    }
+
+    std::unique_ptr<Net> net_;
+    std::unique_ptr<Stream> stream_;
+    FrameReader reader_;
+};
+
+} // namespace
+
+TEST_CASE("strangers are turned away with the reason, which is logged once", "[world]")
+{
+    Impostor other;
+    Hello foreign = Impostor::hello();
+    foreign.cluster = "shop";
+    Hello newer = Impostor::hello();
+    newer.version = 7;
+    for (int i = 0; i < 2; ++i) {
+        for (std::string const& bytes :
+             {std::string("GET / HTTP/1.1\r\n"), to_frame(foreign), to_frame(newer)}) {
+            other.say(bytes);
+            CHECK(other.is_closed);
+        }
+    }
+    CHECK(other.count(Rejected::stranger) == 6);
+    CHECK(other.logged("does not come from a Janus node") == 1);
+    CHECK(other.logged("belongs to the cluster 'shop'") == 1);
+    CHECK(other.logged("speaks version 7") == 1);
+}
+
+TEST_CASE("a node that connects to itself says so once", "[world]")
+{
+    Impostor other;
+    other.sim.world.peers(0).joined(5, "node 1");
+    other.sim.pass(janus::seconds(10));
+    CHECK(other.count(Rejected::itself) > 1);
+    CHECK(other.logged("from this node itself") == 1);
+}
+
+TEST_CASE("a frame that lies about its length ends its connection only", "[world]")
+{
+    Impostor other;
+    for (std::string const& length : {std::string(4, '\xFF'), std::string(4, '\0')}) {
+        other.say(to_frame(Impostor::hello()) + length);
+        CHECK(other.is_closed);
+    }
+    other.say(to_frame(Impostor::hello()) + framed(FrameKind::message, "\xFF"));
+    CHECK(other.count(Rejected::frame) == 3);
+    CHECK(other.logged("impossible length") == 1);
+    auto const far = other.sim.on_node(1);
+    CHECK(other.sim.world.node(0).run([&] { return ask_port(far, 2); }) == "4");
+}
+
+TEST_CASE("messages of unknown types and revisions are answered with Unhandled", "[world]")
+{
+    Impostor other;
+    ActorName const port = other.exported(other.sim.world.node(0).spawn<Port>());
+    for (int i = 0; i < 2; ++i) {
+        CHECK(other.ask({port, "no.Such", 1, {}}) == "Unhandled");
+        CHECK(other.ask({port, "wire_sample.PortMsg", 99, {}}) == "Unhandled");
+    }
+    CHECK(other.count(Rejected::message_type) == 4);
+    CHECK(other.logged("revision 1 of 'no.Such'") == 1);
+}
+
+TEST_CASE("messages to actors that ended or cannot be are answered with ActorDead", "[world]")
+{
+    Impostor other;
+    auto const actor = other.sim.world.node(0).spawn<Port>();
+    ActorName const ended = other.exported(actor);
+    actor.stop();
+    for (ActorName const& to : {ended, ActorName{1, 999, 1, {}, {}}, ActorName{2, 5, 0, {}, {}},
+                                ActorName{2, 5, grain_generation | 77'777, {}, {}}}) {
+        CHECK(
+            other.ask({to, "wire_sample.PortMsg", janus::type_info<PortMsg>::wire.revision, {}}) ==
+            "ActorDead");
+    }
+    CHECK(other.count(Rejected::receiver) == 4);
+    CHECK(other.logged("to an actor that is gone") == 1);
+}
+
+TEST_CASE("nodes that only messages name take bounded memory", "[world]")
+{
+    Impostor other;
+    std::string bytes = to_frame(Impostor::hello());
+    for (std::uint64_t node = 100; node < 1'600; ++node) {
+        SignalFrame frame;
+        frame.from = {node, 1, 1, {}, {}};
+        bytes += to_frame(frame);
+    }
+    other.say(bytes);
+    CHECK(other.sim.world.peers(0).all().size() == 2 + 1'024);
+}
+
+TEST_CASE("a node of another program is told apart before the first message", "[world]")
+{
+    Impostor other;
+    other.say(to_frame(Hello{.cluster = "sim", .node = 9, .types = 1}) + to_frame(TypesFrame{}));
+    CHECK(other.logged("1 of 'wire_sample.PortMsg': such messages to it fail") == 1);
+}
+
+} // namespace world_test

@@ -1,0 +1,128 @@
+#pragma once
+// A simulated world for tests, and an actor to put on its nodes.
+
+#include <janus/registry.hpp>
+
+#include "../actor/virtual_world.hpp"
+#include "../wire/sample_messages.hpp"
+#include "peer/peers.hpp"
+#include "sim/world.hpp"
+
+namespace world_test {
+
+using wire_sample::PortMsg;
+
+// Answers twice the number, and 0 never. Monitors the one it meets, and links with the others.
+class Port {
+public:
+    explicit Port(std::vector<std::string>* notes_ = nullptr) : notes(notes_) {}
+
+    janus::Behaviour run(janus::Mailbox<PortMsg>& inbox)
+    {
+        for (;;) {
+            PortMsg& message = co_await inbox.next();
+            if (janus::which(message) == PortMsg::Case::Count) {
+                auto& count = janus::as<PortMsg::Count>(message);
+                if (count.by == 0) {
+                    kept.push_back(std::move(count.reply));
+                } else {
+                    count.reply.send(2 * count.by);
+                }
+            } else if (janus::which(message) == PortMsg::Case::Meet) {
+                auto const& met = janus::as<PortMsg::Meet>(message);
+                janus::monitor(met.one);
+                for (auto const& other : met.others) {
+                    janus::link(other);
+                }
+            }
+        }
+    }
+    void on_down(janus::Pid, janus::ExitReason const& reason)
+    {
+        notes->push_back("down " + reason.to_text().to_std());
+    }
+    void on_stop(janus::ExitReason const& reason)
+    {
+        if (notes != nullptr) {
+            notes->push_back("stop " + reason.to_text().to_std());
+        }
+    }
+
+private:
+    std::vector<std::string>* const notes;
+    std::vector<janus::Reply<std::int64_t>> kept;
+};
+
+} // namespace world_test
+
+template <> struct janus::actor_traits<world_test::Port> {
+    using message = wire_sample::PortMsg;
+    static constexpr std::string_view name = "world_test.Port";
+};
+
+namespace world_test {
+
+using janus::detail::World;
+
+class Nowhere final : public janus::Output {
+public:
+    void standard(std::string_view) override {}
+    void error(std::string_view) override {}
+    void flush() override {}
+};
+
+struct Cluster {
+    virtual_world::KeptLog log;
+    Nowhere output;
+    janus::detail::SimEvents events;
+    janus::detail::ManualClock clock;
+    World world;
+
+    explicit Cluster(std::uint64_t seed, std::size_t nodes = 2, std::string_view faults = "none",
+                     std::optional<janus::Faults::Site> planted = {})
+        : world(seed, settings(nodes, faults, planted), log, output, events, clock)
+    {}
+
+    static World::Settings settings(std::size_t nodes, std::string_view faults,
+                                    std::optional<janus::Faults::Site> planted)
+    {
+        World::Settings made;
+        made.nodes = nodes;
+        made.faults = janus::detail::FaultKinds::named(faults);
+        made.faults.planted = planted;
+        made.options.store = "memory";
+        return made;
+    }
+    void pass(janus::Duration time)
+    {
+        world.node(0).run([time]() -> janus::Task<> {
+            auto sleeping = janus::sleep(time);
+            co_await sleeping;
+        });
+    }
+    // Gives the invariant that did not hold, or what has leaked.
+    std::string finish()
+    {
+        world.stop();
+        world.settle();
+        return world.violation();
+    }
+    // An actor of another node, as if a message had brought the reference to it.
+    janus::ActorRef<PortMsg> on_node(std::size_t home, std::vector<std::string>* notes = nullptr)
+    {
+        auto const actor = world.node(home).spawn<Port>(notes);
+        world.peers(home).exported().add(actor.address());
+        janus::detail::Cell& way = world.peers(0).way_to(home + 1);
+        return janus::ActorRef<PortMsg>(
+            janus::detail::Address{&way, actor.address().generation, actor.address().number});
+    }
+};
+
+inline janus::Task<std::string> ask_port(janus::ActorRef<PortMsg> actor, std::int64_t number)
+{
+    auto asking = actor.ask(PortMsg::Count{number, {}}, janus::seconds(60));
+    janus::Result<std::int64_t> const answer = co_await asking;
+    co_return answer.is_ok() ? std::to_string(*answer) : answer.error().name().to_std();
+}
+
+} // namespace world_test
