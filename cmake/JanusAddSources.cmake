@@ -30,6 +30,22 @@ function(janus_keep_tools_out out_dir)
     CONTENT "Checks: '-*,misc-definitions-in-headers'\n" @ONLY)
 endfunction()
 
+# Reading the runtime's headers is half of what a module costs. Called at the end of the directory,
+# when the target has its other sources, which stay as they are, and perhaps a header of its own.
+function(janus_precompile_for_generated target)
+  get_target_property(own "${target}" PRECOMPILE_HEADERS)
+  get_target_property(reused "${target}" PRECOMPILE_HEADERS_REUSE_FROM)
+  get_target_property(disabled "${target}" DISABLE_PRECOMPILE_HEADERS)
+  if(own OR reused OR disabled)
+    return()
+  endif()
+  get_target_property(others "${target}" SOURCES)
+  list(FILTER others EXCLUDE REGEX "\\.jan(\\.cpp|\\.stamp)?$|[<>]")
+  set_property(SOURCE ${others} PROPERTY SKIP_PRECOMPILE_HEADERS ON)
+  target_precompile_headers("${target}" PRIVATE
+    "$<$<COMPILE_LANGUAGE:CXX>:<janus/actor.hpp$<ANGLE-R>>")
+endfunction()
+
 function(janus_add_sources target)
   cmake_parse_arguments(PARSE_ARGV 1 arg
     "PROGRAM;NO_MAIN;RELATIVE_PATHS" "MODULE_ROOT" "SOURCES;OPTIONS")
@@ -129,6 +145,12 @@ ${target}_janus_generate.dir/compiler_depend.internal")
       list(REVERSE maps)
     endif()
     set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS ${maps})
+  else() # a precompiled header would tell where it lies
+    cmake_language(EVAL CODE
+      "cmake_language(DEFER CALL janus_precompile_for_generated [[${target}]])")
+    # g++ 12 forgets the pragmas of a precompiled header, see janus/values/variant.hpp.
+    set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
+      $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
   endif()
   source_group("Janus modules" FILES ${arg_SOURCES})
   source_group("Janus generated" FILES ${headers} ${units} ${stamps})

@@ -35,6 +35,16 @@ if(TARGET janus_runtime)
     DESTINATION "${CMAKE_INSTALL_LIBDIR}/janus" RENAME toolchain.txt COMPONENT Runtime)
 endif()
 
+# A precompiled header is good only where it was made: a package calls this when it is installed.
+if(TARGET janus_precompiled)
+  install(CODE "
+    set(janusc \"\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_BINDIR}/janusc\")
+    if(\"\$ENV{DESTDIR}\" STREQUAL \"\" AND EXISTS \"\${janusc}\")
+      message(STATUS \"Precompiling the runtime's headers\")
+      execute_process(COMMAND \"\${janusc}\" cache precompile)
+    endif()" COMPONENT Runtime)
+endif()
+
 configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/JanusConfig.cmake.in"
   "${CMAKE_CURRENT_BINARY_DIR}/package/JanusConfig.cmake"
   INSTALL_DESTINATION "${package_dir}")

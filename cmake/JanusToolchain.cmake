@@ -3,10 +3,14 @@
 # the file from its own place (JANUS_TOOLCHAIN_FILE), so a tree may be moved as a whole.
 #
 #   compiler   the C++ compiler
+#   quick      another one that fits its library, for unoptimised builds, if it is still there
 #   include    a folder of the runtime's headers: a change in it builds programs anew
 #   system     a further folder of headers
 #   flag       for compiling and linking
-#   link       for linking, in order
+#   link       for linking, in order; the runtime is the first file
+
+# clang keeps instantiated templates in a precompiled header, g++ does not (decision 72).
+find_program(JANUS_QUICK_COMPILER clang++-19 DOC "Compiles for `janusc run`; OFF: no other one")
 
 # Writes one such file: `include` and `archive` say where the runtime is.
 function(janus_write_toolchain path include archive)
@@ -14,6 +18,11 @@ function(janus_write_toolchain path include archive)
   set(lines "compiler ${CMAKE_CXX_COMPILER}" "flag -std=c++20" "flag -pthread")
   if(JANUS_SANITIZE)
     list(APPEND lines "flag -fsanitize=${JANUS_SANITIZE}" "flag -fno-omit-frame-pointer")
+    if(JANUS_SANITIZE MATCHES "undefined")
+      list(APPEND lines "flag -fno-sanitize-recover=undefined")
+    endif()
+  elseif(JANUS_QUICK_COMPILER AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_CROSSCOMPILING)
+    list(APPEND lines "quick ${JANUS_QUICK_COMPILER}")
   endif()
   list(APPEND lines "include ${include}" "link ${archive}")
   # Compilers look into /usr/include anyway, and naming it breaks #include_next.

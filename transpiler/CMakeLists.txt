@@ -31,7 +31,8 @@ add_custom_command(
 
 add_library(janus_compiler STATIC ${sources} "${embedded}")
 janus_own_target(janus_compiler)
-janus_precompile(janus_compiler)
+janus_exempt_from_sanitizers(janus_compiler)
+janus_precompile(janus_compiler "${CMAKE_CURRENT_SOURCE_DIR}/semantics/program/program.hpp")
 janus_compile_together(janus_compiler ${sources})
 target_include_directories(janus_compiler PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 # From janusc's own place to what `run` builds programs with.
@@ -60,3 +61,19 @@ endif()
 
 # What `cmake --install` takes; no tests, no examples.
 add_custom_target(janus_installed DEPENDS janusc janus_runtime)
+
+# What makes the first `janusc run` as quick as later ones. A project that embeds Janus has no use
+# for it.
+if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_CROSSCOMPILING)
+  janus_folder_headers(runtime_headers "${PROJECT_SOURCE_DIR}/runtime-lib/include")
+  set(stamp "${CMAKE_CURRENT_BINARY_DIR}/precompiled-$<CONFIG>.stamp")
+  add_custom_command(
+    OUTPUT "${stamp}"
+    COMMAND janusc cache precompile
+    COMMAND ${CMAKE_COMMAND} -E touch "${stamp}"
+    DEPENDS janusc janus_runtime ${runtime_headers}
+    COMMENT "Precompiling the runtime's headers"
+    VERBATIM)
+  add_custom_target(janus_precompiled ALL DEPENDS "${stamp}")
+  add_dependencies(janus_installed janus_precompiled)
+endif()

@@ -69,7 +69,7 @@ expect_code 1 'error[C0003]'
 JANUS_TOOLCHAIN=/no/such/file run run a.jan
 expect_code 2 '/no/such/file' 'JANUS_TOOLCHAIN'
 JANUS_CACHE_DIR=/dev/null/cache run run a.jan
-expect_code 2 '/dev/null/cache' 'JANUS_CACHE_DIR'
+expect_code 7 'built without the cache' '/dev/null/cache' 'JANUS_CACHE_DIR'
 
 # An edited header of `use cpp` is noticed, and so is going back.
 echo 'inline long answer() { return 41; }' >answer.hpp

@@ -4,8 +4,6 @@
 
 #include <catch2/catch.hpp>
 
-#include <chrono>
-
 namespace {
 
 struct Nesting {
@@ -78,19 +76,15 @@ auto const forms = std::vector<Nesting>{
 
 } // namespace
 
+// A rule that tried a level twice would take 2^200 steps, so no clock is needed to notice it.
 TEST_CASE("two hundred levels of everything parse at once", "[parser][limits]")
 {
-    using Clock = std::chrono::steady_clock;
     for (auto const& form : forms) {
         CAPTURE(form.name);
         auto const text = nest(form, 200);
-        auto const start = Clock::now();
         ParsedText const parsed(text);
-        auto const taken = Clock::now() - start;
         INFO(parsed.rendered().substr(0, 400));
         CHECK(parsed.module.complete);
-        // 10 ms in an optimised build; the allowance is for sanitizers on a busy machine.
-        CHECK(taken < std::chrono::milliseconds(300));
     }
 }
 

@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <charconv>
 
 namespace janus::driver {
 
@@ -135,14 +136,60 @@ void add_emit(CLI::App& app, CommandLine& line, OptionWords& words)
     add_language_options(*command, line, words);
 }
 
+CLI::Option* add_cache_size(CLI::App& command, CommandLine& line)
+{
+    auto const take = [&line](std::string const& text) {
+        std::uint32_t number = 0;
+        auto const [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+        std::string const unit = CLI::detail::to_lower(rest);
+        auto const is = [&](std::string const& letter) {
+            return unit == letter || unit == letter + "b" || unit == letter + "ib";
+        };
+        if (error != std::errc{} || !(unit.empty() || is("k") || is("m") || is("g")))
+            throw CLI::ValidationError("--cache-size",
+                                       "'" + text + "' is no size; write 500M or 2G");
+        line.cache_size = std::uintmax_t{number} << (is("k") ? 10 : is("g") ? 30 : 20);
+    };
+    return command
+        .add_option_function<std::string>("--cache-size", take,
+                                          "How much the build cache may hold, such as 500M (1G)")
+        ->type_name("SIZE");
+}
+
 void add_program_options(CLI::App& command, CommandLine& line)
 {
     std::string const group = "Program";
     command.add_option("--store", line.store, "Where grains are kept (default: in memory)")
         ->group(group)
         ->type_name("FILE");
-    command.add_flag("--gdb", line.debugs, "Build it for the debugger and open it in gdb")
-        ->group(group);
+    auto const mode = [&](std::string const& name, BuildMode chosen, std::string const& help) {
+        return command
+            .add_flag_callback(
+                name, [&line, chosen] { line.mode = chosen; }, help)
+            ->group(group);
+    };
+    CLI::Option* const gdb =
+        mode("--gdb", BuildMode::debug, "Build it for the debugger and open it in gdb");
+    mode("--release", BuildMode::release, "Optimise it: slower to build, many times faster to run")
+        ->excludes(gdb);
+    command.add_flag("--watch", line.watches, "Build and start it again after each save")
+        ->group(group)
+        ->excludes(gdb);
+    add_cache_size(command, line)->group(group);
+}
+
+void add_cache(CLI::App& app, CommandLine& line)
+{
+    CLI::App* const command =
+        app.add_subcommand("cache", "Show or clear what run and test have built");
+    command->callback([&line] { line.command = Command::cache; });
+    command
+        ->add_option(
+            "ACTION", line.cache_action,
+            "show (default); clear; precompile: renew the installation's precompiled header")
+        ->check(CLI::IsMember({"show", "clear", "precompile"}))
+        ->type_name("");
+    add_cache_size(*command, line);
 }
 
 void add_run(CLI::App& app, CommandLine& line, OptionWords& words)
@@ -191,7 +238,7 @@ void add_simulation_options(CLI::App& command, CommandLine& line)
     pass_on("--nodes", "COUNT", "On how many nodes (1); the first runs the program");
     pass_on("--seed", "SEED", "This seed only, with the program's output");
     pass_on("--faults", "KINDS",
-            "all, none, or some of yield,wake,late,sleep,store,refuse,net,crash (none)");
+            "all, none, or some of yield,wake,late,sleep,store,refuse,net,crash,freeze (none)");
 }
 
 void add_test(CLI::App& app, CommandLine& line, OptionWords& words)
@@ -298,6 +345,7 @@ std::optional<std::string> apply(OptionWords const& words, CommandLine& line)
     options.out_folder = line.out_folder;
     bool const runs_tests = line.command == Command::test || words.tests;
     options.load.emit_imports = line.command == Command::run || line.command == Command::test;
+    options.tables_apart = options.load.emit_imports && line.mode == BuildMode::quick;
     // `check` looks into the tests too.
     options.analyze.tests = runs_tests || line.command == Command::check;
     options.test_main = runs_tests;
@@ -337,6 +385,7 @@ std::variant<CommandLine, Finished> parse_command_line(std::vector<std::string> 
     add_fmt(app, line);
     add_explain(app, line);
     add_dump(app, line, words);
+    add_cache(app, line);
 
     if (auto const finished = missing_command(app, arguments))
         return *finished;

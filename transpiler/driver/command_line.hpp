@@ -1,15 +1,18 @@
 //! Reads the command line. Pure: nothing is printed or read here.
 #pragma once
 
+#include "driver/building/toolchain.hpp"
 #include "driver/options.hpp"
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
 
 namespace janus::driver {
 
-enum class Command { compile, check, emit, run, test, fmt, explain, dump };
+enum class Command { compile, check, emit, run, test, fmt, explain, dump, cache };
 
 struct CommandLine {
     Command command{};
@@ -26,7 +29,10 @@ struct CommandLine {
     std::vector<std::string> program_arguments; // run and test: behind `--`
     std::vector<std::string> test_arguments;    // test: options that the program reads
     bool simulates = false;                     // test --sim
-    bool debugs = false;                        // run and test: --gdb
+    BuildMode mode = BuildMode::quick;          // run and test: --release, --gdb
+    bool watches = false;                       // run and test: --watch
+    std::optional<std::uintmax_t> cache_size;   // bytes
+    std::string cache_action;                   // cache
 };
 
 /// janusc has said what there was to say and ends with this code.

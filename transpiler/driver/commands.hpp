@@ -1,6 +1,7 @@
 //! The commands of janusc. Each prints its diagnostics on standard error and gives the exit code.
 #pragma once
 
+#include "driver/building/build_cache.hpp"
 #include "driver/command_line.hpp"
 #include "driver/compile.hpp"
 
@@ -13,9 +14,11 @@ int emit_command(CommandLine const& line);
 int fmt_command(CommandLine const& line);
 int explain_command(CommandLine const& line);
 int dump_command(CommandLine const& line);
-/// Comes back only if the program could not be started.
+int cache_command(CommandLine const& line);
+/// Comes back only if the program could not be started, or after `--watch`.
 int run_command(CommandLine const& line);
 
+[[nodiscard]] BuildCache cache_of(CommandLine const& line);
 /// Prints what is wrong with the named files and the sources; 0, 1 or 2.
 int report(Result const& result, bool json);
 /// Prints what stands in the way of the command itself; 2.

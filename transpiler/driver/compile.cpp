@@ -31,6 +31,7 @@ GenerateOptions generate_options(Loaded const& loaded, Options const& options)
     chosen.lowering.wrap = options.analyze.wrap;
     chosen.lowering.main = !options.load.no_main;
     chosen.lowering.tests = options.analyze.tests && options.test_main;
+    chosen.tables_apart = options.tables_apart;
     chosen.tool_version = JANUS_VERSION;
     chosen.source_path = [&](source::SourceFile const& source) {
         return source_path(source, loaded, options);
@@ -61,6 +62,9 @@ std::unique_ptr<Result> compile(source::FileSystem const& files, Options const& 
                   generate_options(result->loaded, options), result->diagnostics)) {
         result->generated.push_back({module.module_path + ".jan.hpp", std::move(module.header)});
         result->generated.push_back({module.module_path + ".jan.cpp", std::move(module.source)});
+        if (!module.tables.empty())
+            result->generated.push_back(
+                {module.module_path + ".jan.tables.cpp", std::move(module.tables)});
     }
     return result;
 }

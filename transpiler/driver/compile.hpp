@@ -3,7 +3,7 @@
 //! at once.
 #pragma once
 
-#include "driver/building/program_builder.hpp"
+#include "driver/building/generated_file.hpp"
 #include "driver/loader.hpp"
 #include "driver/options.hpp"
 

@@ -24,8 +24,11 @@ std::vector<GeneratedModule> generate(semantics::Program const& program,
         lines.source = options.source_path ? options.source_path(file) : file.path();
         lines.generated = options.generated_path ? options.generated_path(module->path)
                                                  : module->path + ".jan.cpp";
-        emit::UnitText text = emit::emit(unit, sources, lines, options.tool_version);
-        generated.push_back({module->path, std::move(text.header), std::move(text.source)});
+        emit::UnitText text =
+            emit::emit(unit, sources, lines, options.tool_version,
+                       options.tables_apart ? emit::Tables::apart : emit::Tables::in_source);
+        generated.push_back(
+            {module->path, std::move(text.header), std::move(text.source), std::move(text.tables)});
     }
     return generated;
 }

@@ -17,6 +17,7 @@ namespace janus::driver {
 struct GenerateOptions {
     lowering::LowerOptions lowering;
     bool line_directives = true; // off: --no-line
+    bool tables_apart = false;   // see emit::Tables
     std::string tool_version;
     /// How `#line` spells a source file; unset: its path as given.
     std::function<std::string(source::SourceFile const&)> source_path;
@@ -29,6 +30,7 @@ struct GeneratedModule {
     std::string module_path; // "chat/room"
     std::string header;
     std::string source;
+    std::string tables; // empty unless they stand apart
 };
 
 std::vector<GeneratedModule> generate(semantics::Program const& program,

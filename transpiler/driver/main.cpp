@@ -1,3 +1,4 @@
+#include "driver/building/jobs.hpp"
 #include "driver/command_line.hpp"
 #include "driver/commands.hpp"
 
@@ -23,6 +24,8 @@ static int run(CommandLine& line)
         return explain_command(line);
     case Command::dump:
         return dump_command(line);
+    case Command::cache:
+        return cache_command(line);
     case Command::run:
     case Command::test:
         return run_command(line);
@@ -40,6 +43,8 @@ int main(int argc, char** argv)
             return finished->exit_code;
         }
         return run(std::get<CommandLine>(parsed));
+    } catch (Interrupted const&) {
+        return 130;
     } catch (std::exception const& error) {
         // Problems of the source are values; whatever gets here is a fault of ours.
         std::cerr << "janusc: error[C0002]: internal error: " << error.what()

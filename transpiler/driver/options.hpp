@@ -23,6 +23,7 @@ struct Options {
     std::string out_folder;      // where the texts will lie; empty: nowhere yet
     bool line_directives = true; // --no-line
     bool test_main = false;      // the program runs its tests
+    bool tables_apart = false;   // see emit::Tables
     LinePaths line_paths = LinePaths::as_given;
 };
 

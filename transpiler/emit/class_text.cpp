@@ -126,6 +126,13 @@ std::string actor_class_text(cpp::Actor const& actor)
     return head + class_text(actor.doc, actor.name, "", open, joined_groups(functions, members));
 }
 
+std::string grain_type_text(cpp::Actor const& actor)
+{
+    if (!actor.grain || !actor.template_head.empty())
+        return {};
+    return "template struct janus::grain_table<" + actor.qualified + ">;\n";
+}
+
 std::string actor_traits_text(cpp::Actor const& actor)
 {
     std::string facts;

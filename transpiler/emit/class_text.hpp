@@ -17,5 +17,7 @@ std::string supervisor_class_text(lowering::cpp::Supervisor const& supervisor);
 std::string supervisor_traits_text(lowering::cpp::Supervisor const& supervisor);
 /// The definition of `children`.
 std::string supervisor_children_text(lowering::cpp::Supervisor const& supervisor);
+/// The explicit instantiation that spares all users of a grain its code; empty for other actors.
+std::string grain_type_text(lowering::cpp::Actor const& actor);
 
 } // namespace janus::emit

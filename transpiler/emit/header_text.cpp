@@ -134,8 +134,10 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
             append(facts, type_facts_text(type));
     }
     std::string traits;
-    for (cpp::Actor const& actor : unit.actors)
-        append(traits, actor_traits_text(actor));
+    for (cpp::Actor const& actor : unit.actors) {
+        std::string const grain = grain_type_text(actor);
+        append(traits, actor_traits_text(actor) + (grain.empty() ? "" : "extern " + grain));
+    }
     for (cpp::Supervisor const& supervisor : unit.supervisors)
         append(traits, supervisor_traits_text(supervisor));
     std::string declarations = prototypes_text(unit);

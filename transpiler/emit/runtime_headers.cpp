@@ -23,7 +23,7 @@ constexpr std::array headers{
     Header{"detail/codec/stored_field.hpp", " local_field stored_field "},
     Header{"detail/files/c_style.hpp",
            " fs_* str_* string_* time_sleep_* vector_* with_length with_lengths "},
-    Header{"detail/sim/module_variables.hpp", " ModuleVariables "},
+    Header{"detail/message/module_variables.hpp", " ModuleVariables node_local "},
     Header{"detail/task/as_task.hpp", " as_task "},
     Header{"detail/wire/wire_message.hpp", " wire_message "},
     Header{"files.hpp", " Allocator Arena File IoError ProcessOutput append_file create_directory "

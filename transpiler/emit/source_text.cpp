@@ -66,7 +66,7 @@ std::string not_simulable_text(cpp::Unit const& unit)
                   {{"namespace", unit.name_space}, {"functions", functions}});
 }
 
-/// The variables of the file, of which each simulated node has its own.
+/// The variables of the file, of which each node has its own.
 std::string module_variables_text(cpp::Unit const& unit)
 {
     std::string variables;
@@ -78,15 +78,27 @@ std::string module_variables_text(cpp::Unit const& unit)
                                       {{"namespace", unit.name_space}, {"variables", variables}});
 }
 
-/// How the messages declared here travel to other nodes.
-std::string wire_messages_text(cpp::Unit const& unit)
+/// How the messages declared here travel to other nodes, and how its grains are made and stored.
+std::string tables_text(cpp::Unit const& unit)
 {
     std::string text;
     if (!unit.types_elsewhere) {
         for (cpp::DataType const& type : unit.types)
             text += wire_text(type);
     }
+    for (cpp::Actor const& actor : unit.actors)
+        text += grain_type_text(actor);
     return text;
+}
+
+std::string source_head(std::string includes, cpp::Unit const& unit, std::string_view version)
+{
+    for (std::string const& include : unit.source_includes)
+        includes += "#include <" + include + ".jan.hpp>\n";
+    return render("source.cpp.in", {{"version", std::string(version)},
+                                    {"source", unit.module_path + ".jan"},
+                                    {"header", unit.module_path + ".jan.hpp"},
+                                    {"includes", includes}});
 }
 
 std::string header_lines_text(cpp::Unit const& unit, std::string const& source_name,
@@ -132,20 +144,14 @@ void define_templates(Writer& writer, cpp::Actor const& actor)
 
 namespace {
 
-std::string source_text_with(std::string includes, cpp::Unit const& unit,
+std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
                              source::SourceSet const& sources, LineNames const& lines,
-                             std::vector<MarkedLine> const& header_lines, std::string_view version)
+                             std::vector<MarkedLine> const& header_lines, std::string_view version,
+                             std::string const& tables)
 {
     std::string const source_name = lines.enabled ? lines.source : unit.module_path + ".jan";
     Writer writer(sources, lines);
-    std::string const wire_messages = wire_messages_text(unit);
-    for (std::string const& include : unit.source_includes)
-        includes += "#include <" + include + ".jan.hpp>\n";
-    writer.text(render("source.cpp.in", {{"version", std::string(version)},
-                                         {"source", unit.module_path + ".jan"},
-                                         {"header", unit.module_path + ".jan.hpp"},
-                                         {"includes", includes},
-                                         {"namespace", unit.name_space}}));
+    writer.text(source_head(includes, unit, version) + "\nnamespace " + unit.name_space + " {\n");
     for (cpp::Definition const& definition : unit.definitions) {
         switch (definition.kind) {
         case cpp::Definition::Kind::section:
@@ -166,8 +172,8 @@ std::string source_text_with(std::string includes, cpp::Unit const& unit,
     if (!unit.closing_comments.empty())
         writer.text("\n" + lines_text(unit.closing_comments));
     writer.text("\n}  // namespace " + unit.name_space + "\n");
-    if (!wire_messages.empty())
-        writer.text("\n" + wire_messages);
+    if (!tables.empty())
+        writer.text("\n" + tables);
     std::string const module_variables = module_variables_text(unit);
     if (!module_variables.empty())
         writer.text("\n" + module_variables);
@@ -190,14 +196,26 @@ std::string source_text_with(std::string includes, cpp::Unit const& unit,
 } // namespace
 
 std::string source_text(cpp::Unit const& unit, source::SourceSet const& sources,
-                        LineNames const& lines, HeaderText const& header, std::string_view version)
+                        LineNames const& lines, HeaderText const& header, std::string_view version,
+                        Tables tables)
 {
-    std::string text = source_text_with("", unit, sources, lines, header.lines, version);
+    std::string const own_tables = tables == Tables::in_source ? tables_text(unit) : "";
+    std::string text =
+        source_text_with("", unit, sources, lines, header.lines, version, own_tables);
     // `#line` counts the lines above, so what is missing there cannot be put in afterwards.
     std::string const includes = runtime_includes(text, header.text);
-    return includes.empty()
-               ? text
-               : source_text_with(includes, unit, sources, lines, header.lines, version);
+    return includes.empty() ? text
+                            : source_text_with(includes, unit, sources, lines, header.lines,
+                                               version, own_tables);
+}
+
+std::string tables_source_text(cpp::Unit const& unit, HeaderText const& header,
+                               std::string_view version)
+{
+    std::string const tables = tables_text(unit);
+    return tables.empty()
+               ? tables
+               : source_head(runtime_includes(tables, header.text), unit, version) + "\n" + tables;
 }
 
 } // namespace janus::emit

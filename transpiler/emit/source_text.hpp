@@ -16,7 +16,15 @@ void define_actor(Writer& writer, lowering::cpp::Actor const& actor);
 /// The generic functions of an actor that is none itself; for the header.
 void define_templates(Writer& writer, lowering::cpp::Actor const& actor);
 
+/// What the runtime is told of a module's messages and grains. It takes long to compile and depends
+/// on no body, so `janusc run` has it in a source of its own, which an edit seldom changes.
+enum class Tables { in_source, apart };
+
 std::string source_text(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
-                        LineNames const& lines, HeaderText const& header, std::string_view version);
+                        LineNames const& lines, HeaderText const& header, std::string_view version,
+                        Tables tables);
+/// Empty if the module has no tables.
+std::string tables_source_text(lowering::cpp::Unit const& unit, HeaderText const& header,
+                               std::string_view version);
 
 } // namespace janus::emit

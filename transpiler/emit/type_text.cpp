@@ -146,7 +146,7 @@ std::string sum_text(cpp::DataType const& type)
          {"cases", cases},
          {"enumeration",
           list_text("enum class Case : std::uint8_t { ", case_names(type), " };", 4)},
-         {"value", list_text("std::variant<", case_names(type), ">" + first_case_text(type), 4)},
+         {"value", list_text("janus::Variant<", case_names(type), ">" + first_case_text(type), 4)},
          {"equality", type.compares_itself ? own_equality_text(type.name, {})
                                            : equality_text(type.name, comparable)}});
 }

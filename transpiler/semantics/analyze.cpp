@@ -49,7 +49,7 @@ private:
     void select_names(ModuleScope& scope, ModuleInput const& input);
     void warn_of_unused_imports();
     void select(ModuleScope& scope, ast::Import const& import, ModuleScope& target);
-    void report_fellow_clashes();
+    void report_sibling_clashes();
     void warn_of_equal_overloads();
     void check_bodies();
     void order_modules();
@@ -188,7 +188,7 @@ void Analysis::link(ModuleScope& scope, ModuleInput const& input)
 }
 
 /// A name declared by two sibling modules could mean either.
-void Analysis::report_fellow_clashes()
+void Analysis::report_sibling_clashes()
 {
     for (std::size_t at = 0; at < inputs_.size(); ++at)
         for (std::size_t before = 0; before < at; ++before) {
@@ -325,7 +325,7 @@ std::unique_ptr<Program> Analysis::run()
     }
     for (std::size_t at = 0; at < inputs_.size(); ++at)
         select_names(environment_.scopes[at], inputs_[at]);
-    report_fellow_clashes();
+    report_sibling_clashes();
     resolve_signatures(environment_, declarations_);
     warn_of_equal_overloads();
     order_modules();

@@ -92,25 +92,30 @@ TEST_CASE("hashes tell pieces apart")
 TEST_CASE("the cache finds what it was given, and keeps the first of two")
 {
     Folder const folder;
-    REQUIRE_FALSE(BuildCache::problem(folder.path()));
     BuildCache const cache{folder.path(), 1000};
+    REQUIRE_FALSE(cache.prepare());
     CHECK_FALSE(cache.find("program-1"));
-    fs::path const work = cache.work_folder();
-    REQUIRE_FALSE(replace_file(work / "one", "1"));
-    cache.keep("program-1", work / "one");
+    TemporaryFolder const work = cache.work_folder();
+    for (char const* const text : {"1", "2"}) {
+        REQUIRE_FALSE(replace_file(work.path() / text / "file", text));
+        CHECK(read_whole(cache.keep("program-1", work.path() / text) / "file") == text);
+    }
     auto const found = cache.find("program-1");
     REQUIRE(found);
-    CHECK(read_whole(*found) == "1");
+    CHECK(read_whole(*found / "file") == "1");
+    // Damage makes it vanish.
+    std::ofstream{*found / "file"} << "3";
+    CHECK_FALSE(cache.find("program-1"));
 }
 
 TEST_CASE("the cache forgets what was not used for longest, and only beyond its limit")
 {
     Folder const folder;
-    REQUIRE_FALSE(BuildCache::problem(folder.path()));
     BuildCache const cache{folder.path(), 1000};
+    REQUIRE_FALSE(cache.prepare());
     for (int index = 0; index < 4; ++index) {
         fs::path const entry = folder.path() / "entry" / std::to_string(index);
-        std::ofstream{entry} << std::string(300, 'x');
+        cache.keep_note(std::to_string(index), std::string(300, 'x'));
         age(entry, std::chrono::hours{10 - index});
     }
     // Using an entry makes it young.
@@ -125,14 +130,14 @@ TEST_CASE("the cache forgets what was not used for longest, and only beyond its 
 TEST_CASE("the cache removes work folders that a crash left behind")
 {
     Folder const folder;
-    REQUIRE_FALSE(BuildCache::problem(folder.path()));
     BuildCache const cache{folder.path(), 1000};
-    fs::path const old = cache.work_folder();
-    fs::path const young = cache.work_folder();
-    age(old, std::chrono::hours{3});
+    REQUIRE_FALSE(cache.prepare());
+    TemporaryFolder const old = cache.work_folder();
+    TemporaryFolder const young = cache.work_folder();
+    age(old.path(), std::chrono::hours{3});
     cache.trim();
-    CHECK_FALSE(fs::exists(old));
-    CHECK(fs::exists(young));
+    CHECK_FALSE(fs::exists(old.path()));
+    CHECK(fs::exists(young.path()));
 }
 
 TEST_CASE("a module path is the path below the root without the extension")

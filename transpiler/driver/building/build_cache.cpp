@@ -1,11 +1,14 @@
 #include "driver/building/build_cache.hpp"
 
+#include "driver/building/output_file.hpp"
+
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
+#include <fstream>
 #include <string>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -19,8 +22,6 @@ namespace {
 namespace fs = std::filesystem;
 using Clock = fs::file_time_type::clock;
 
-/// Young entries stay whatever the limit: their makers may be about to use them.
-constexpr auto safe_age = std::chrono::minutes(2);
 /// A work folder this old belongs to nobody any more.
 constexpr auto abandoned_age = std::chrono::hours(2);
 
@@ -40,8 +41,8 @@ std::uintmax_t size_of(fs::path const& path)
     std::uintmax_t total = 0;
     for (fs::recursive_directory_iterator entry{path, error}, end; !error && entry != end;
          entry.increment(error))
-        if (entry->is_regular_file(error) && !error)
-            total += entry->file_size(error);
+        if (std::uintmax_t const size = entry->file_size(error); !error)
+            total += size;
     return total;
 }
 
@@ -56,6 +57,27 @@ std::vector<Entry> entries_of(fs::path const& folder)
             {entry->path(), size_of(entry->path()), fs::last_write_time(entry->path(), ignored)});
     }
     return entries;
+}
+
+/// Of all files in the folder but the checksum's own.
+std::string checksum_of(fs::path const& folder)
+{
+    std::size_t sum = 0;
+    std::vector<char> block(std::size_t{64} << 10);
+    std::error_code error;
+    for (fs::directory_iterator file{folder, error}, end; !error && file != end;
+         file.increment(error)) {
+        if (file->path().filename() == "checksum")
+            continue;
+        auto hash =
+            static_cast<std::size_t>(file->status(error).permissions() & fs::perms::owner_exec);
+        std::ifstream content{file->path(), std::ios::binary};
+        while (content.read(block.data(), std::ssize(block)).gcount() > 0)
+            hash = hash * 31 + std::hash<std::string_view>{}(
+                                   {block.data(), static_cast<std::size_t>(content.gcount())});
+        sum += hash;
+    }
+    return std::to_string(sum);
 }
 
 char const* non_empty(char const* name)
@@ -102,15 +124,13 @@ std::uintmax_t BuildCache::default_limit()
     return 1024 * megabyte;
 }
 
-std::optional<std::string> BuildCache::problem(fs::path const& folder)
+std::optional<std::string> BuildCache::prepare() const
 {
     std::error_code error;
     for (char const* part : {"entry", "work", "lock"}) {
-        fs::create_directories(folder / part, error);
-        if (error || ::access((folder / part).c_str(), W_OK) != 0)
-            return "cannot write to the build cache '" + folder.string() +
-                   "': " + (error ? error.message() : std::strerror(errno)) +
-                   ". Set JANUS_CACHE_DIR to a folder that can be written";
+        fs::create_directories(folder_ / part, error);
+        if (error || ::access((folder_ / part).c_str(), W_OK) != 0)
+            return error ? error.message() : std::strerror(errno);
     }
     return std::nullopt;
 }
@@ -118,35 +138,47 @@ std::optional<std::string> BuildCache::problem(fs::path const& folder)
 std::optional<fs::path> BuildCache::find(std::string const& name) const
 {
     fs::path entry = folder_ / "entry" / name;
-    // One call both looks and marks; it fails if the entry is not there.
-    if (::utimensat(AT_FDCWD, entry.c_str(), nullptr, 0) != 0 && ::access(entry.c_str(), F_OK) != 0)
+    if (::access(entry.c_str(), F_OK) != 0)
         return std::nullopt;
+    if (read_whole(entry / "checksum") != checksum_of(entry)) {
+        remove(name);
+        return std::nullopt;
+    }
+    ::utimensat(AT_FDCWD, entry.c_str(), nullptr, 0);
     return entry;
 }
 
 fs::path BuildCache::keep(std::string const& name, fs::path const& finished) const
 {
-    fs::path entry = folder_ / "entry" / name;
+    if (replace_file(finished / "checksum", checksum_of(finished)))
+        return finished;
+    fs::path const entry = folder_ / "entry" / name;
     std::error_code error;
     fs::rename(finished, entry, error);
-    ::utimensat(AT_FDCWD, entry.c_str(), nullptr, 0);
-    return entry;
+    return error ? finished : entry;
 }
 
-fs::path BuildCache::folder(std::string const& name) const
+void BuildCache::remove(std::string const& name) const
 {
-    fs::path entry = folder_ / "entry" / name;
     std::error_code ignored;
-    fs::create_directory(entry, ignored);
-    return entry;
+    fs::remove_all(folder_ / "entry" / name, ignored);
 }
 
-fs::path BuildCache::work_folder() const
+std::optional<std::string> BuildCache::find_note(std::string const& name) const
 {
-    std::string pattern = (folder_ / "work" / "XXXXXX").string();
-    if (!::mkdtemp(pattern.data()))
-        return {};
-    return pattern;
+    std::optional<fs::path> const entry = find(name);
+    return entry ? read_whole(*entry / "note") : std::nullopt;
+}
+
+void BuildCache::keep_note(std::string const& name, std::string const& text) const
+{
+    remove(name);
+    try {
+        TemporaryFolder const work = work_folder();
+        if (!replace_file(work.path() / "entry" / "note", text))
+            keep(name, work.path() / "entry");
+    } catch (fs::filesystem_error const&) { // the next run does without
+    }
 }
 
 fs::path BuildCache::lock_file(std::string const& name) const
@@ -175,11 +207,23 @@ void BuildCache::trim() const
               [](Entry const& left, Entry const& right) { return left.used < right.used; });
     for (Entry const& entry : entries) {
         // Down to four fifths, so that not every later build has to look again.
-        if (total <= limit_ / 5 * 4 || now - entry.used < safe_age)
+        if (total <= limit_ / 5 * 4)
             return;
         fs::remove_all(entry.path, error);
         total -= entry.size;
     }
+}
+
+std::map<std::string, BuildCache::Usage> BuildCache::usage_by_kind() const
+{
+    std::map<std::string, Usage> kinds;
+    for (Entry const& entry : entries_of(folder_ / "entry")) {
+        std::string const name = entry.path.filename().string();
+        Usage& usage = kinds[name.substr(0, name.find('-'))];
+        ++usage.entries;
+        usage.bytes += entry.size;
+    }
+    return kinds;
 }
 
 } // namespace janus::driver

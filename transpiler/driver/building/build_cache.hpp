@@ -1,12 +1,15 @@
-//! The folder in which `janusc run` keeps what it has built. Entries are files and folders named by
-//! the hash of what they were made from, so they never change and need no invalidation; what was
-//! not used for longest goes when the folder grows too large. Safe with any number of janusc
-//! processes at once: entries appear by rename, and a lock lets one process build while others that
-//! want the same wait.
+//! The folder in which `janusc run` keeps what it has built. Entries are folders named by the hash
+//! of what they were made from, so they need no invalidation; each has a checksum, so a damaged one
+//! counts as missing. What was not used for longest goes when the cache grows too large. Safe with
+//! any number of janusc processes at once: entries appear by rename, and a lock lets one process
+//! build while others that want the same wait. An entry may vanish at any time.
 #pragma once
+
+#include "driver/building/temporary_folder.hpp"
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -26,31 +29,42 @@ private:
 
 class BuildCache {
 public:
-    /// $JANUS_CACHE_DIR, else $XDG_CACHE_HOME/janus, else ~/.cache/janus. Makes the folder; gives
-    /// the reason as text if nothing can be written there.
-    [[nodiscard]] static std::optional<std::string> problem(std::filesystem::path const& folder);
+    /// $JANUS_CACHE_DIR, else $XDG_CACHE_HOME/janus, else ~/.cache/janus.
     [[nodiscard]] static std::filesystem::path default_folder();
-    /// 1 GiB, or JANUS_CACHE_MB.
+    /// In bytes: 1 GiB, or JANUS_CACHE_MB.
     [[nodiscard]] static std::uintmax_t default_limit();
 
-    explicit BuildCache(std::filesystem::path folder, std::uintmax_t limit = default_limit())
-        : folder_(std::move(folder)), limit_(limit)
+    BuildCache(std::filesystem::path const& folder, std::uintmax_t limit)
+        : folder_(std::filesystem::absolute(folder)), limit_(limit)
     {}
 
-    [[nodiscard]] std::filesystem::path const& folder_path() const { return folder_; }
-    /// The entry if it is there; marks it as used just now.
+    [[nodiscard]] std::filesystem::path const& folder() const { return folder_; }
+    [[nodiscard]] std::uintmax_t limit() const { return limit_; }
+    /// Makes its folders; gives the reason if nothing can be written there.
+    [[nodiscard]] std::optional<std::string> prepare() const;
+
+    /// The entry if it is there and whole; marks it as used just now. Names are KIND-HASH.
     [[nodiscard]] std::optional<std::filesystem::path> find(std::string const& name) const;
-    /// Moves a finished file or folder in. An entry that came in meanwhile wins.
+    /// Moves a finished folder in, and says where it is now: where it was, if it could not be kept
+    /// or somebody else was faster.
     std::filesystem::path keep(std::string const& name,
                                std::filesystem::path const& finished) const;
-    /// A folder that stays where it is made, for what must be built in its final place. Needs the
-    /// lock.
-    [[nodiscard]] std::filesystem::path folder(std::string const& name) const;
-    /// An empty folder for building, on the same file system.
-    [[nodiscard]] std::filesystem::path work_folder() const;
+    void remove(std::string const& name) const;
+    /// Entries of one text, which a later one replaces. Failing to keep one is no error.
+    [[nodiscard]] std::optional<std::string> find_note(std::string const& name) const;
+    void keep_note(std::string const& name, std::string const& text) const;
+
+    /// For building, on the same file system. Throws as TemporaryFolder does.
+    [[nodiscard]] TemporaryFolder work_folder() const { return TemporaryFolder{folder_ / "work"}; }
     [[nodiscard]] std::filesystem::path lock_file(std::string const& name) const;
     /// Removes the least recently used entries beyond the limit, and work folders left by a crash.
     void trim() const;
+
+    struct Usage {
+        std::size_t entries = 0;
+        std::uintmax_t bytes = 0;
+    };
+    [[nodiscard]] std::map<std::string, Usage> usage_by_kind() const;
 
 private:
     std::filesystem::path folder_;

@@ -31,4 +31,36 @@ std::string depfile_text(std::string_view target, std::span<std::string const> s
     return text;
 }
 
+std::vector<std::string> prerequisites(std::string_view rule)
+{
+    std::vector<std::string> files;
+    std::string file;
+    std::size_t const colon = rule.find(": ");
+    auto const end_file = [&] {
+        if (!file.empty())
+            files.push_back(std::move(file));
+        file.clear();
+    };
+    for (std::size_t at = colon == std::string_view::npos ? rule.size() : colon + 2;
+         at < rule.size(); ++at) {
+        char const letter = rule[at];
+        char const next = at + 1 < rule.size() ? rule[at + 1] : '\0';
+        if (letter == '\\' && (next == ' ' || next == '#')) {
+            file += next;
+            ++at;
+        } else if (letter == '\\' && next == '\n') {
+            ++at;
+        } else if (letter == '$' && next == '$') {
+            file += '$';
+            ++at;
+        } else if (letter == ' ' || letter == '\n') {
+            end_file();
+        } else {
+            file += letter;
+        }
+    }
+    end_file();
+    return files;
+}
+
 } // namespace janus::driver

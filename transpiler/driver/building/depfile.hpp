@@ -4,6 +4,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace janus::driver {
 
@@ -12,5 +13,8 @@ namespace janus::driver {
 /// understand them.
 [[nodiscard]] std::string depfile_text(std::string_view target,
                                        std::span<std::string const> sources);
+
+/// The files of such a rule, as a compiler writes it with `-MMD`, without its target.
+[[nodiscard]] std::vector<std::string> prerequisites(std::string_view rule);
 
 } // namespace janus::driver

@@ -1,12 +1,12 @@
 #include "driver/building/process.hpp"
 
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <fcntl.h>
 #include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <utility>
 
 namespace janus::driver {
 
@@ -24,13 +24,16 @@ std::vector<char*> argument_pointers(std::vector<std::string> const& words)
 } // namespace
 
 ChildProcess::ChildProcess(std::vector<std::string> const& command,
-                           std::filesystem::path const& folder, std::filesystem::path const& output)
+                           std::filesystem::path const& folder)
 {
+    std::array<int, 2> ends{};
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0)
+        throw std::system_error(errno, std::generic_category(), "cannot start a compiler");
+    pipe_ = ends[0];
     posix_spawn_file_actions_t actions;
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, output.c_str(),
-                                     O_WRONLY | O_CREAT | O_TRUNC, 0666);
+    posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
     posix_spawn_file_actions_adddup2(&actions, STDOUT_FILENO, STDERR_FILENO);
     posix_spawn_file_actions_addchdir_np(&actions, folder.c_str());
     std::vector<char*> arguments = argument_pointers(command);
@@ -39,15 +42,22 @@ ChildProcess::ChildProcess(std::vector<std::string> const& command,
                        environ) == 0)
         pid_ = pid;
     posix_spawn_file_actions_destroy(&actions);
+    ::close(ends[1]);
 }
-
-ChildProcess::ChildProcess(ChildProcess&& other) noexcept
-    : pid_(std::exchange(other.pid_, -1)), exit_code_(other.exit_code_)
-{}
 
 ChildProcess::~ChildProcess()
 {
+    ::close(pipe_);
     wait();
+}
+
+bool ChildProcess::read_output()
+{
+    std::array<char, 4096> piece{};
+    ssize_t const count = ::read(pipe_, piece.data(), piece.size());
+    if (count > 0)
+        output_.append(piece.data(), static_cast<std::size_t>(count));
+    return count > 0 || (count < 0 && errno == EINTR);
 }
 
 int ChildProcess::wait()
@@ -60,6 +70,26 @@ int ChildProcess::wait()
     pid_ = -1;
     exit_code_ = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
     return exit_code_;
+}
+
+std::optional<Executable> Executable::open(std::filesystem::path const& path)
+{
+    std::FILE* const file = std::fopen(path.c_str(), "re");
+    if (!file)
+        return std::nullopt;
+    Executable opened;
+    opened.path_ = path;
+    opened.file_.reset(file, [](std::FILE* held) { std::fclose(held); });
+    return opened;
+}
+
+std::filesystem::path Executable::path() const
+{
+    if (::access(path_.c_str(), F_OK) == 0)
+        return path_;
+    int const descriptor = ::fileno(file_.get());
+    ::fcntl(descriptor, F_SETFD, 0); // gdb opens it when we have become gdb
+    return "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(descriptor);
 }
 
 std::string become(std::filesystem::path const& program, std::vector<std::string> const& arguments)

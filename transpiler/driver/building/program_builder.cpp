@@ -1,85 +1,18 @@
 #include "driver/building/program_builder.hpp"
 
 #include "driver/building/content_hash.hpp"
-#include "driver/building/foreign_headers.hpp"
+#include "driver/building/depfile.hpp"
 #include "driver/building/output_file.hpp"
-#include "driver/building/process.hpp"
+#include "driver/building/precompiled_header.hpp"
 
 #include <algorithm>
-#include <deque>
-#include <set>
-#include <thread>
+#include <sstream>
 
 namespace janus::driver {
 
 namespace {
 
 namespace fs = std::filesystem;
-using Words = std::vector<std::string>;
-
-void append(Words& words, Words const& more)
-{
-    words.insert(words.end(), more.begin(), more.end());
-}
-
-/// Removes a work folder at the end, however that comes.
-class TemporaryFolder {
-public:
-    explicit TemporaryFolder(fs::path path) : path_(std::move(path)) {}
-    TemporaryFolder(TemporaryFolder const&) = delete;
-    TemporaryFolder& operator=(TemporaryFolder const&) = delete;
-    ~TemporaryFolder()
-    {
-        std::error_code ignored;
-        if (!path_.empty())
-            fs::remove_all(path_, ignored);
-    }
-    [[nodiscard]] fs::path const& path() const { return path_; }
-
-private:
-    fs::path path_;
-};
-
-bool has_debug_information(Words const& command)
-{
-    return std::any_of(command.begin(), command.end(), [](std::string const& word) {
-        return word.starts_with("-g") && word != "-g0";
-    });
-}
-
-struct Step {
-    Words command;
-    fs::path output;
-};
-
-/// Runs the steps side by side, one for each processor. Gives what the failing ones said.
-std::string run_steps(std::vector<Step> const& steps, fs::path const& folder)
-{
-    std::size_t const width = std::max(1U, std::thread::hardware_concurrency());
-    std::deque<std::pair<ChildProcess, Step const*>> running;
-    std::string complaints;
-    auto const complaint = [&](std::string const& text) {
-        if (complaints.find(text) == std::string::npos)
-            complaints += text;
-    };
-    auto const finish_first = [&] {
-        if (running.front().first.wait() != 0) {
-            std::string const said = read_whole(running.front().second->output).value_or("");
-            complaint(said.empty()
-                          ? "cannot run '" + running.front().second->command.front() + "'\n"
-                          : said);
-        }
-        running.pop_front();
-    };
-    for (Step const& step : steps) {
-        if (running.size() == width)
-            finish_first();
-        running.emplace_back(ChildProcess{step.command, folder, step.output}, &step);
-    }
-    while (!running.empty())
-        finish_first();
-    return complaints;
-}
 
 /// The X of "fatal error: X: No such file or directory"; both compilers say it so or as 'X'.
 std::string missing_header(std::string const& said)
@@ -94,168 +27,252 @@ std::string missing_header(std::string const& said)
                    : std::string{};
 }
 
-BuildError refused(Toolchain const& toolchain, std::string const& what, std::string const& said)
+std::string refused(std::string const& tool, std::string const& what, std::string const& said)
 {
     if (std::string const header = missing_header(said); !header.empty())
-        return {"janusc: error[C0003]: the C++ header " + header +
-                " of a `use cpp` was not found; CPLUS_INCLUDE_PATH says where else to look\n"};
-    return {"janusc: error[C0003]: '" + toolchain.compiler + "' failed while " + what +
-            "; unless an `extern` does not match its header this is a fault of janusc\n" + said};
+        return "janusc: error[C0003]: the C++ header " + header +
+               " of a `use cpp` was not found; CPLUS_INCLUDE_PATH says where else to look\n";
+    return "janusc: error[C0003]: '" + tool + "' failed while " + what +
+           "; unless an `extern` does not match its header this is a fault of janusc\n" + said;
+}
+
+/// One attempt. Throws std::filesystem::filesystem_error where its folders fail it.
+class Build {
+public:
+    /// Without `shortcuts`: no precompiled header, and the compiler's own linker.
+    Build(Toolchain const& toolchain, BuildCache const& cache,
+          std::vector<GeneratedFile> const& files, Words const& include_folders, bool shortcuts)
+        : toolchain_(toolchain), cache_(cache), files_(files), shortcuts_(shortcuts),
+          work_(cache.work_folder())
+    {
+        for (std::string const& folder : include_folders)
+            foreign_flags_.push_back("-I" + fs::absolute(folder).lexically_normal().string());
+        if (shortcuts)
+            header_ = find_precompiled_header(toolchain, cache, work_.path());
+    }
+
+    BuiltProgram run()
+    {
+        ContentHash all;
+        for (GeneratedFile const& file : files_) {
+            if (file.name.ends_with(".cpp"))
+                all.add(modules_.emplace_back(Module{&file, key_of(file)}).key);
+        }
+        CacheLock const lock{cache_.lock_file("program-" + all.text())};
+        if (compile())
+            link();
+        return std::move(built_);
+    }
+
+private:
+    struct Module {
+        GeneratedFile const* source;
+        std::string key; // of all that the object depends on, but for the headers of `use cpp`
+        Inputs headers{};
+        fs::path folder{}; // of its object
+
+        [[nodiscard]] std::string entry() const
+        {
+            return "module-" + hash_of(key + headers.text());
+        }
+    };
+
+    [[nodiscard]] bool has_foreign_headers() const { return !foreign_flags_.empty(); }
+    [[nodiscard]] fs::path sources() const { return work_.path() / "generated"; }
+    /// The generated code names its sources as the user did; only gdb must know from where.
+    [[nodiscard]] std::string source_folder() const
+    {
+        return toolchain_.mode == BuildMode::debug ? fs::current_path().string() : ".";
+    }
+
+    [[nodiscard]] std::string key_of(GeneratedFile const& source) const
+    {
+        ContentHash hash;
+        hash.add(toolchain_.compile_identity)
+            .add(source_folder())
+            .add(header_.compile_flags.size());
+        for (std::string const& flag : joined(toolchain_.warning_flags, foreign_flags_))
+            hash.add(flag);
+        for (GeneratedFile const* file : included_files(source, files_))
+            hash.add(file->name).add(file->text);
+        // Hand-written headers may include any generated one.
+        for (GeneratedFile const& file : files_)
+            if (has_foreign_headers() && file.name.ends_with(".hpp"))
+                hash.add(file.text);
+        return hash.text();
+    }
+
+    // Which headers a module has is known only when it has been compiled. So a note lists them with
+    // their content, and the object is named by both.
+    bool recall(Module& module) const
+    {
+        if (has_foreign_headers()) {
+            std::istringstream note{cache_.find_note("headers-" + module.key).value_or("")};
+            module.headers = Inputs::read(note);
+            if (!note || !module.headers.are_unchanged())
+                return false;
+        }
+        module.folder = cache_.find(module.entry()).value_or("");
+        return !module.folder.empty();
+    }
+
+    void read_headers(Module& module)
+    {
+        module.headers = {};
+        for (fs::path const header :
+             prerequisites(read_whole(module.folder / "rule").value_or(""))) {
+            if (header.is_relative() || header.extension() == ".pch")
+                continue; // ours
+            module.headers.add(header, read_whole(header));
+            // Saved while the compiler ran: nobody knows which version it has read.
+            std::error_code error;
+            auto const saved = fs::last_write_time(header, error);
+            if (saved > fs::last_write_time(sources()) &&
+                saved <= fs::file_time_type::clock::now()) {
+                is_reusable_ = false;
+                built_.headers.add(header, std::nullopt);
+            }
+        }
+    }
+
+    void keep(Module& module) const
+    {
+        if (has_foreign_headers())
+            cache_.keep_note("headers-" + module.key, module.headers.text());
+        module.folder = cache_.keep(module.entry(), module.folder);
+    }
+
+    [[nodiscard]] Job compile_job(Module const& module) const
+    {
+        Words command{toolchain_.compiler, "-pipe", "-I.",
+                      "-fdebug-prefix-map=" + fs::canonical(sources()).string() + "=" +
+                          source_folder()};
+        for (Words const* flags : {&toolchain_.compile_flags, &toolchain_.warning_flags,
+                                   &header_.compile_flags, &foreign_flags_})
+            command = joined(command, *flags);
+        if (has_foreign_headers())
+            command = joined(command, {"-MMD", "-MF", module.folder / "rule"});
+        fs::path const source = module.source->name;
+        return {"compiling " + fs::path{source}.replace_extension().string(),
+                joined(command, {"-c", source, "-o", module.folder / "module.o"})};
+    }
+
+    bool compile()
+    {
+        for (GeneratedFile const& file : files_) {
+            if (auto const problem = replace_file(sources() / file.name, file.text)) {
+                built_.messages = "janusc: error: " + *problem + "\n";
+                return false;
+            }
+        }
+        std::vector<Module*> missing;
+        std::vector<Job> jobs;
+        for (Module& module : modules_) {
+            if (recall(module))
+                continue;
+            fs::create_directory(module.folder = work_.path() / module.key);
+            missing.push_back(&module);
+            jobs.push_back(compile_job(module));
+        }
+        std::string const said = run_jobs(jobs, sources());
+        for (std::size_t i = 0; i < missing.size(); ++i) {
+            read_headers(*missing[i]);
+            if (jobs[i].succeeded && is_reusable_)
+                keep(*missing[i]);
+        }
+        for (Module const& module : modules_)
+            built_.headers.add(module.headers);
+        if (!said.empty())
+            built_.messages = refused(toolchain_.compiler, "compiling the generated code", said);
+        return said.empty();
+    }
+
+    void link()
+    {
+        ContentHash hash;
+        Job job{"linking", {toolchain_.linker, "-o", "program"}};
+        for (Module const& module : modules_) {
+            hash.add(module.entry());
+            job.command.push_back(module.folder / "module.o");
+        }
+        std::string const entry = "program-" + hash.add(toolchain_.identity).text();
+        built_.entry = is_reusable_ ? entry : "";
+        if ((built_.executable = cached_program(cache_, entry)))
+            return;
+        job.command = joined(job.command, header_.link_flags);
+        if (shortcuts_)
+            job.command = joined(job.command, toolchain_.fast_link_flags);
+        fs::path const folder = work_.path() / entry;
+        fs::create_directory(folder);
+        std::string const said = run_jobs({&job, 1}, folder);
+        if (said.empty())
+            built_.executable =
+                Executable::open((is_reusable_ ? cache_.keep(entry, folder) : folder) / "program");
+        if (!built_.executable)
+            built_.messages = refused(toolchain_.linker, "linking", said);
+    }
+
+    Toolchain const& toolchain_;
+    BuildCache const& cache_;
+    std::vector<GeneratedFile> const& files_;
+    bool const shortcuts_;
+    TemporaryFolder const work_;
+    Words foreign_flags_;
+    PrecompiledHeader header_{{}, toolchain_.link_flags};
+    std::vector<Module> modules_;
+    bool is_reusable_ = true;
+    BuiltProgram built_;
+};
+
+/// In the cache or, if that is null, in one of its own that is gone afterwards.
+BuiltProgram attempt(Toolchain const& toolchain, BuildCache const* cache,
+                     std::vector<GeneratedFile> const& files, Words const& include_folders,
+                     bool shortcuts)
+{
+    try {
+        if (cache)
+            return Build{toolchain, *cache, files, include_folders, shortcuts}.run();
+        TemporaryFolder const folder{fs::temp_directory_path()};
+        BuildCache const own{folder.path(), 0};
+        static_cast<void>(own.prepare()); // the build notices if it failed
+        BuiltProgram built = Build{toolchain, own, files, include_folders, shortcuts}.run();
+        built.entry.clear();
+        return built;
+    } catch (fs::filesystem_error const& error) {
+        BuiltProgram failed;
+        failed.messages = "janusc: error: cannot build in '" + error.path1().string() +
+                          "': " + error.code().message() +
+                          "; JANUS_CACHE_DIR and TMPDIR say where\n";
+        return failed;
+    }
 }
 
 } // namespace
 
-// -O1: the first run of a program is the one people wait for. See docs/decisions.
-Words ProgramBuilder::compile_command() const
+std::optional<Executable> cached_program(BuildCache const& cache, std::string const& entry)
 {
-    Words command{toolchain_.compiler, "-O1"};
-    append(command, toolchain_.compile_flags);
-    return command;
+    auto const folder = cache.find(entry);
+    return folder ? Executable::open(*folder / "program") : std::nullopt;
 }
 
-Words ProgramBuilder::precompiled_header() const
+// Compilers have too many ways to say that a file was missing or a disk full. So whatever fails is
+// tried once more in the plainest way, and only what fails then is the program's fault.
+BuiltProgram build_program(Toolchain const& toolchain, BuildCache const& cache,
+                           std::vector<GeneratedFile> const& files, Words const& include_folders)
 {
-    ContentHash hash;
-    for (std::string const& word : compile_command())
-        hash.add(word);
-    std::string const name = "header-" + hash.add(toolchain_.identity).text();
-    auto const ready = [&]() -> std::optional<Words> {
-        std::error_code error;
-        auto const folder = cache_.find(name);
-        if (!folder || !fs::exists(*folder / "runtime.hpp.gch", error))
-            return std::nullopt;
-        return Words{"-include", (*folder / "runtime.hpp").string()};
-    };
-    if (auto const flags = ready())
-        return *flags;
-    CacheLock const lock{cache_.lock_file(name)};
-    if (auto const flags = ready())
-        return *flags;
-    // The compiled header remembers where its source is, so that is in its final place already.
-    fs::path const folder = cache_.folder(name);
-    TemporaryFolder const work{cache_.work_folder()};
-    fs::path const draft = work.path() / "runtime.hpp.gch";
-    Step step{compile_command(), work.path() / "output"};
-    append(step.command, {"-x", "c++-header", "runtime.hpp", "-o", draft.string()});
-    std::error_code error;
-    // Without it programs build all the same, only slower.
-    if (replace_file(folder / "runtime.hpp", "#include <janus/actor.hpp>\n") ||
-        !run_steps({step}, folder).empty())
-        return {};
-    fs::rename(draft, folder / "runtime.hpp.gch", error);
-    return ready().value_or(Words{});
-}
-
-// Which headers a program has is known only when it has been built. So there are two entries: a
-// note of the headers and their content, named by the generated code, and the program, named by
-// both.
-std::optional<BuiltProgram> ProgramBuilder::recall(std::string const& key) const
-{
-    auto const note = cache_.find("headers-" + key);
-    std::optional<std::string> const text = note ? read_whole(*note) : std::nullopt;
-    auto headers = text ? unchanged_headers(*text) : std::nullopt;
-    if (!headers)
-        return std::nullopt;
-    auto const program = cache_.find("program-" + hash_of(key + *text));
-    return program ? std::optional{BuiltProgram{*program, std::move(*headers)}} : std::nullopt;
-}
-
-BuiltProgram ProgramBuilder::keep(std::string const& key, BuiltProgram const& built) const
-{
-    std::string const note = headers_note(built.headers);
-    fs::path const draft = built.path.string() + ".headers";
-    if (!replace_file(draft, note))
-        cache_.keep("headers-" + key, draft);
-    return {cache_.keep("program-" + hash_of(key + note), built.path), built.headers};
-}
-
-std::variant<BuiltProgram, BuildError> ProgramBuilder::build(
-    std::vector<GeneratedFile> const& files, std::vector<std::string> const& include_folders) const
-{
-    Words include_flags;
-    for (std::string const& folder : include_folders)
-        append(include_flags, {"-I", fs::absolute(folder).lexically_normal().string()});
-    ContentHash hash;
-    hash.add(toolchain_.identity);
-    for (std::string const& word : compile_command())
-        hash.add(word);
-    for (std::string const& word : include_flags)
-        hash.add(word);
-    if (has_debug_information(compile_command()))
-        hash.add(fs::current_path().string());
-    for (GeneratedFile const& file : files)
-        hash.add(file.name).add(file.text);
-    std::string const key = hash.text();
-    if (auto const known = recall(key))
-        return *known;
-    CacheLock const lock{cache_.lock_file("program-" + key)};
-    if (auto const known = recall(key))
-        return *known;
-    TemporaryFolder const work{cache_.work_folder()};
-    auto const built = build_in(work.path(), files, include_flags);
-    if (auto const* const program = std::get_if<BuiltProgram>(&built)) {
-        BuiltProgram kept = keep(key, *program);
-        cache_.trim();
-        return kept;
+    std::optional<std::string> problem = cache.prepare();
+    BuiltProgram built =
+        attempt(toolchain, problem ? nullptr : &cache, files, include_folders, true);
+    if (!built.executable) {
+        built = attempt(toolchain, nullptr, files, include_folders, false);
+        if (!built.executable)
+            return built;
+        discard_precompiled_header(toolchain, cache);
+        problem = problem.value_or("it is full, out of date or was removed");
     }
-    return built;
-}
-
-/// Neither generated nor part of the runtime, whose change is noticed otherwise.
-bool ProgramBuilder::is_foreign(fs::path const& header, fs::path const& work) const
-{
-    auto const below = [&](fs::path const& folder) {
-        fs::path const relative = header.lexically_relative(folder);
-        return !relative.empty() && *relative.begin() != "..";
-    };
-    return !below(work) && !below(cache_.folder_path()) &&
-           std::none_of(toolchain_.include_folders.begin(), toolchain_.include_folders.end(),
-                        below);
-}
-
-std::variant<BuiltProgram, BuildError> ProgramBuilder::build_in(
-    fs::path const& work, std::vector<GeneratedFile> const& files, Words const& include_flags) const
-{
-    Words base = compile_command();
-    append(base, precompiled_header());
-    append(base, {"-I", "."});
-    append(base, include_flags);
-    // The generated code names its sources as the user did, seen from the current folder.
-    std::error_code error;
-    if (has_debug_information(base))
-        base.push_back("-fdebug-prefix-map=" + fs::canonical(work, error).string() + "=" +
-                       fs::current_path().string());
-    std::vector<Step> steps;
-    std::vector<fs::path> rules;
-    Words link{toolchain_.compiler, "-o", "program"};
-    for (GeneratedFile const& file : files) {
-        if (auto const problem = replace_file(work / file.name, file.text))
-            return BuildError{"janusc: error: " + *problem + "\n"};
-        if (!file.name.ends_with(".cpp"))
-            continue;
-        std::string const object = file.name + ".o";
-        steps.push_back({base, work / (file.name + ".output")});
-        append(steps.back().command, {"-c", file.name, "-o", object});
-        if (!include_flags.empty()) {
-            append(steps.back().command, {"-MMD", "-MF", file.name + ".d"});
-            rules.push_back(work / (file.name + ".d"));
-        }
-        link.push_back(object);
-    }
-    if (std::string const said = run_steps(steps, work); !said.empty())
-        return refused(toolchain_, "compiling the generated code", said);
-    append(link, toolchain_.link_flags);
-    if (std::string const said = run_steps({{link, work / "link.output"}}, work); !said.empty())
-        return refused(toolchain_, "linking", said);
-    BuiltProgram built{work / "program", {}};
-    std::set<std::string> headers;
-    for (fs::path const& rule : rules)
-        for (std::string const& file : prerequisites(read_whole(rule).value_or(""))) {
-            fs::path const header = (work / file).lexically_normal();
-            if (is_foreign(header, work))
-                headers.insert(header.string());
-        }
-    built.headers.assign(headers.begin(), headers.end());
+    if (problem)
+        built.messages = "janusc: warning: built without the cache '" + cache.folder().string() +
+                         "' (" + *problem + "); JANUS_CACHE_DIR names another folder\n";
     return built;
 }
 

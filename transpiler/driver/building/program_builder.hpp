@@ -1,62 +1,35 @@
-//! From generated C++ to a program that can be run: compiles the modules side by side, links them
-//! with the runtime, and keeps the result in the build cache. Silent unless the C++ compiler
-//! refuses something. Driver only; several processes may build at once.
+//! From generated C++ to a program that can be run: compiles the modules that are not in the build
+//! cache, side by side, and links them with the runtime. Driver only; several processes may build
+//! at once.
 #pragma once
 
 #include "driver/building/build_cache.hpp"
+#include "driver/building/generated_file.hpp"
+#include "driver/building/inputs.hpp"
+#include "driver/building/process.hpp"
 #include "driver/building/toolchain.hpp"
 
-#include <filesystem>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace janus::driver {
 
-struct GeneratedFile {
-    std::string name; // "chat/room.jan.hpp": path below the output folder
-    std::string text;
-};
-
 struct BuiltProgram {
-    std::filesystem::path path;
-    std::vector<std::string> headers; // of `use cpp`, absolute; without those of the toolchain
+    std::optional<Executable> executable; // none if it could not be built
+    std::string entry;                    // its name in the cache; empty if it is not to be reused
+    Inputs headers;                       // of `use cpp`, as far as they are known
+    std::string messages;                 // for standard error, whole lines
 };
 
-struct BuildError {
-    std::string text; // for standard error, ends with a newline
-};
+/// `include_folders` are for the headers of `use cpp`. If the cache is of no use, whatever is wrong
+/// with it, the program is built without.
+[[nodiscard]] BuiltProgram build_program(Toolchain const& toolchain, BuildCache const& cache,
+                                         std::vector<GeneratedFile> const& files,
+                                         std::vector<std::string> const& include_folders);
 
-class ProgramBuilder {
-public:
-    ProgramBuilder(Toolchain toolchain, BuildCache cache)
-        : toolchain_(std::move(toolchain)), cache_(std::move(cache))
-    {}
-
-    /// `include_folders` are for the headers of `use cpp`; a program that has some is built again
-    /// when one of them has changed.
-    [[nodiscard]] std::variant<BuiltProgram, BuildError> build(
-        std::vector<GeneratedFile> const& files,
-        std::vector<std::string> const& include_folders) const;
-
-private:
-    using Words = std::vector<std::string>;
-
-    [[nodiscard]] Words compile_command() const;
-    /// Flags that use the precompiled runtime header; none if it could not be made.
-    [[nodiscard]] Words precompiled_header() const;
-    /// A program whose headers are still the same.
-    [[nodiscard]] std::optional<BuiltProgram> recall(std::string const& key) const;
-    BuiltProgram keep(std::string const& key, BuiltProgram const& built) const;
-    [[nodiscard]] bool is_foreign(std::filesystem::path const& header,
-                                  std::filesystem::path const& work) const;
-    [[nodiscard]] std::variant<BuiltProgram, BuildError> build_in(
-        std::filesystem::path const& work, std::vector<GeneratedFile> const& files,
-        Words const& include_flags) const;
-
-    Toolchain toolchain_;
-    BuildCache cache_;
-};
+/// The program of a cache entry, if that is still there.
+[[nodiscard]] std::optional<Executable> cached_program(BuildCache const& cache,
+                                                       std::string const& entry);
 
 } // namespace janus::driver

@@ -40,7 +40,7 @@ void add_folder(ContentHash& hash, fs::path const& folder)
         add_file(hash, file);
 }
 
-/// The compiler as a file, looked up like the shell does.
+/// A program as a file, looked up like the shell does.
 fs::path resolve_program(std::string const& name)
 {
     if (name.find('/') != std::string::npos)
@@ -56,9 +56,45 @@ fs::path resolve_program(std::string const& name)
     return name;
 }
 
+// Lines are always there, for backtraces.
+std::vector<std::string> flags_of(BuildMode mode)
+{
+    switch (mode) {
+    case BuildMode::release:
+        return {"-O2", "-DNDEBUG", "-g1"};
+    case BuildMode::debug:
+        return {"-O0", "-g"};
+    case BuildMode::quick:
+        break;
+    }
+    return {"-O0", "-g1", "-fPIC"}; // the precompiled code goes into a shared library
+}
+
+std::vector<std::string> fast_link_flags()
+{
+    // mold would else still hold the program open when it says that it is done.
+    if (resolve_program("ld.mold").is_absolute())
+        return {"-fuse-ld=mold", "-Wl,--no-fork"};
+    for (std::string const linker : {"lld", "gold"})
+        if (resolve_program("ld." + linker).is_absolute())
+            return {"-fuse-ld=" + linker};
+    return {};
+}
+
+/// Not `-Wp,…` and its relatives.
+bool is_warning_flag(std::string const& flag)
+{
+    return flag.starts_with("-W") && flag.find(',') == std::string::npos;
+}
+
 class Reader {
 public:
-    explicit Reader(fs::path const& file) : folder_(file.parent_path()) {}
+    Reader(fs::path const& file, BuildMode mode)
+    {
+        toolchain.mode = mode;
+        toolchain.folder = file.parent_path();
+        toolchain.compile_flags = flags_of(mode);
+    }
 
     /// False if the line is none of this format's.
     bool take(std::string const& line)
@@ -78,7 +114,11 @@ private:
     bool take(std::string const& key, std::string const& value)
     {
         if (key == "compiler") {
-            toolchain.compiler = value;
+            toolchain.compiler = toolchain.linker = value;
+        } else if (key == "quick") {
+            std::error_code error;
+            if (toolchain.mode == BuildMode::quick && fs::exists(value, error))
+                toolchain.compiler = value;
         } else if (key == "flag") {
             toolchain.compile_flags.push_back(value);
             toolchain.link_flags.push_back(value);
@@ -109,40 +149,48 @@ private:
 
     [[nodiscard]] fs::path absolute(std::string const& value) const
     {
-        return (folder_ / value).lexically_normal();
+        return (toolchain.folder / value).lexically_normal();
     }
-
-    fs::path folder_;
 };
 
 void apply_environment(Toolchain& toolchain)
 {
     if (char const* const compiler = std::getenv("JANUS_CXX"); compiler && *compiler)
-        toolchain.compiler = compiler;
+        toolchain.compiler = toolchain.linker = compiler;
     if (char const* const flags = std::getenv("JANUS_CXXFLAGS")) {
         std::istringstream words{flags};
         for (std::string flag; words >> flag;)
-            toolchain.compile_flags.push_back(flag);
+            (is_warning_flag(flag) ? toolchain.warning_flags : toolchain.compile_flags)
+                .push_back(flag);
     }
 }
 
-std::string identify(Toolchain const& toolchain)
+void identify(Toolchain& toolchain)
 {
     ContentHash hash;
     hash.add(toolchain.compiler);
     std::error_code error;
     fs::path const compiler = fs::canonical(resolve_program(toolchain.compiler), error);
     add_file(hash, compiler);
+    toolchain.is_clang = compiler.filename().string().starts_with("clang");
+    if (toolchain.mode == BuildMode::quick && !toolchain.is_clang)
+        toolchain.compile_flags.emplace_back("-ffold-simple-inlines"); // std::move is no call
     for (std::string const& flag : toolchain.compile_flags)
         hash.add(flag);
+    for (fs::path const& folder : toolchain.include_folders)
+        add_folder(hash, folder);
+    toolchain.compile_identity = hash.text();
     for (std::string const& flag : toolchain.link_flags)
         hash.add(flag);
     for (fs::path const& library : toolchain.libraries)
         add_file(hash, library);
-    for (fs::path const& folder : toolchain.include_folders)
-        add_folder(hash, folder);
+    toolchain.link_identity = hash.text();
+    for (std::string const& flag : toolchain.warning_flags)
+        hash.add(flag);
     add_file(hash, fs::read_symlink("/proc/self/exe", error));
-    return hash.text();
+    // Programs need the shared library in there.
+    add_file(hash, toolchain.precompiled());
+    toolchain.identity = hash.text();
 }
 
 } // namespace
@@ -153,7 +201,7 @@ fs::path program_folder()
     return fs::read_symlink("/proc/self/exe", error).parent_path();
 }
 
-std::variant<Toolchain, ToolchainError> find_toolchain(std::vector<std::string> const& flags)
+std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode)
 {
     char const* const named = std::getenv("JANUS_TOOLCHAIN");
     fs::path const file = named && *named
@@ -165,7 +213,7 @@ std::variant<Toolchain, ToolchainError> find_toolchain(std::vector<std::string> 
             "cannot read '" + file.string() +
             "', which says how to build a program. It belongs to the Janus runtime; build or "
             "install that, or name another such file in JANUS_TOOLCHAIN"};
-    Reader reader{fs::absolute(file)};
+    Reader reader{fs::absolute(file), mode};
     std::istringstream lines{*text};
     for (std::string line; std::getline(lines, line);)
         if (!reader.take(line))
@@ -178,9 +226,11 @@ std::variant<Toolchain, ToolchainError> find_toolchain(std::vector<std::string> 
                                   "' names. Build the runtime first (target janus_runtime)"};
     }
     apply_environment(reader.toolchain);
-    std::vector<std::string>& all = reader.toolchain.compile_flags;
-    all.insert(all.end(), flags.begin(), flags.end());
-    reader.toolchain.identity = identify(reader.toolchain);
+    // Looking for warnings takes time, and nobody would see them.
+    if (reader.toolchain.warning_flags.empty())
+        reader.toolchain.warning_flags = {"-w"};
+    reader.toolchain.fast_link_flags = fast_link_flags();
+    identify(reader.toolchain);
     return std::move(reader.toolchain);
 }
 

@@ -1,0 +1,74 @@
+#!/usr/bin/env bash
+# The build cache: nothing is compiled twice, and nothing that happens to it stops a build.
+set -uo pipefail
+. "$(dirname "$0")/expect.sh"
+export JANUS_CACHE_DIR=$work/cache
+limit=250
+
+# compiles COUNT OUTPUT WORDS...: a run that makes so many new objects, and says nothing of it.
+compiles() {
+    local count=$1 wanted=$2 made
+    shift 2
+    touch mark
+    run run "$@"
+    expect_code 0
+    expect_output "$wanted"
+    [ ! -s error ] || fail "$called says: $(cat error)"
+    made=$(find cache -name module.o -newer mark | wc -l)
+    [ "$made" = "$count" ] || fail "$called compiled $made files instead of $count"
+}
+
+mkdir one two
+echo 'pub func word() -> String do "a" end' >one/words.jan
+printf 'message Note { Read }\npub func number() -> i64 do 1 end\n' >one/numbers.jan
+printf 'import words\nimport numbers\nprintln(word(), number())\n' >one/main.jan
+compiles 4 a1 one/main.jan
+[ -z "$(find cache -name 'precompiled-*')" ] || fail "the installation's header is not used"
+
+# A body, also if lines move; an interface and its importer; another program with the same module.
+sed -i 's/do 1 end/do\n    2\nend/' one/numbers.jan
+compiles 1 a2 one/main.jan
+echo 'pub func other() do end' >>one/words.jan
+compiles 2 a2 one/main.jan
+printf 'import words\nprintln(word())\n' >one/second.jan
+compiles 1 a one/second.jan
+
+# Modules of one name never mix, even if they are named in the same way.
+cp one/second.jan two
+sed 's/"a"/"b"/' one/words.jan >two/words.jan
+[ "$(for each in one two one; do (cd $each && "$janusc" run second.jan); done | xargs)" = \
+    "a b a" ] || fail "two programs share a module"
+
+# Damage that no linker would notice.
+find cache/entry -name module.o -o -name program | xargs sed -i 's/second/SECOND/; s/words/WORDS/'
+find cache/entry -name note | xargs truncate -s 5
+compiles 2 a one/second.jan
+
+# What an older version has left goes with the rest.
+echo old >cache/entry/program-0
+run cache
+grep -qE '^  modules +[1-9]' output || fail "janusc cache shows no modules: $(cat output)"
+run cache clear
+expect_code 0
+[ -z "$(ls cache/entry)" ] || fail "janusc cache clear leaves something"
+
+run run one/second.jan --cache-size 1K
+expect_output a
+[ -z "$(find cache/entry -type f -size +2)" ] || fail "the cache exceeds its size"
+run run one/second.jan --cache-size much
+expect_code 2 "'much' is no size"
+
+# Removed in the middle of a build: by a linker, which fails as it would on a full disk.
+mkdir tools
+printf '#!/bin/sh\nrm -rf "%s"\nexit 1\n' "$work/cache" >tools/ld.mold
+chmod +x tools/ld.mold
+echo 'println("all the same")' >alone.jan
+COMPILER_PATH=$work/tools PATH=$work/tools:$PATH run run alone.jan
+expect_code 0 'built without the cache'
+expect_output 'all the same'
+
+# A terminal sees the progress.
+TERM=xterm script -qec "'$janusc' run alone.jan" /dev/null </dev/null >output
+grep -q 'janusc: compiling alone.jan' output || fail "no progress on a terminal: $(cat output)"
+
+finish

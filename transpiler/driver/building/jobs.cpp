@@ -1,0 +1,104 @@
+#include "driver/building/jobs.hpp"
+
+#include "driver/building/process.hpp"
+
+#include <csignal>
+#include <cstdlib>
+#include <iostream>
+#include <list>
+#include <poll.h>
+#include <sched.h>
+#include <unistd.h>
+
+namespace janus::driver {
+
+namespace {
+
+/// One line on a terminal, which is gone in the end; nothing anywhere else.
+class Progress {
+public:
+    ~Progress() { write(""); }
+
+    void show(std::string const& title, std::size_t others) const
+    {
+        // A line that wraps could not be erased.
+        write("janusc: " + title.substr(0, 56) +
+              (others == 0 ? "" : ", " + std::to_string(others) + " more"));
+    }
+
+private:
+    void write(std::string const& text) const
+    {
+        char const* const terminal = std::getenv("TERM");
+        if (::isatty(STDERR_FILENO) && (!terminal || std::string_view{terminal} != "dumb"))
+            std::cerr << "\r\x1b[K" + text << std::flush;
+    }
+};
+
+struct RunningJob {
+    RunningJob(Job& started, std::filesystem::path const& folder)
+        : job(started), process(started.command, folder)
+    {}
+
+    Job& job;
+    ChildProcess process;
+};
+
+std::size_t processors()
+{
+    cpu_set_t allowed;
+    return ::sched_getaffinity(0, sizeof allowed, &allowed) == 0
+               ? static_cast<std::size_t>(CPU_COUNT(&allowed))
+               : 1;
+}
+
+std::list<RunningJob>::iterator first_to_end(std::list<RunningJob>& running)
+{
+    std::vector<pollfd> outputs;
+    for (RunningJob const& one : running)
+        outputs.push_back({one.process.output_descriptor(), POLLIN, 0});
+    for (;;) {
+        if (::poll(outputs.data(), outputs.size(), -1) < 0)
+            continue;
+        auto one = running.begin();
+        for (pollfd const& output : outputs) {
+            if (output.revents != 0 && !one->process.read_output())
+                return one;
+            ++one;
+        }
+    }
+}
+
+} // namespace
+
+Words joined(Words first, Words const& second)
+{
+    first.insert(first.end(), second.begin(), second.end());
+    return first;
+}
+
+std::string run_jobs(std::span<Job> jobs, std::filesystem::path const& folder)
+{
+    Progress const progress;
+    std::list<RunningJob> running;
+    std::string complaints;
+    while (!jobs.empty() || !running.empty()) {
+        for (; !jobs.empty() && running.size() < processors(); jobs = jobs.subspan(1))
+            running.emplace_back(jobs.front(), folder);
+        progress.show(running.front().job.title, running.size() - 1 + jobs.size());
+        auto const ended = first_to_end(running);
+        int const code = ended->process.wait();
+        if (code == 128 + SIGINT)
+            throw Interrupted{};
+        ended->job.succeeded = code == 0;
+        std::string said = ended->process.output();
+        if (said.empty())
+            said = "cannot run '" + ended->job.command.front() + "'\n";
+        if (!ended->job.succeeded && complaints.find(said) == std::string::npos)
+            complaints += said;
+        running.erase(ended);
+    }
+    return complaints;
+}
+
+} // namespace janus::driver

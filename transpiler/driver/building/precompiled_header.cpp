@@ -1,0 +1,114 @@
+#include "driver/building/precompiled_header.hpp"
+
+#include <algorithm>
+
+namespace janus::driver {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Gives what went wrong, or nothing. The folder may be moved afterwards.
+std::string precompile(Toolchain const& toolchain, fs::path const& folder)
+{
+    if (toolchain.include_folders.empty())
+        return "the toolchain names no headers\n";
+    fs::create_directory(folder);
+    std::string const title = "compiling the runtime's headers, once";
+    std::string const source = toolchain.include_folders.front() / "janus/precompiled.hpp";
+    Words const compiler = joined({toolchain.compiler, "-w"}, toolchain.compile_flags);
+    Job header{title, joined(compiler, {"-x", "c++-header", source, "-o"})};
+    if (!toolchain.is_clang) {
+        header.command.push_back("runtime.gch");
+        return run_jobs({&header, 1}, folder);
+    }
+    header.command =
+        joined(header.command, {"runtime.pch", "-fpch-instantiate-templates", "-fpch-codegen"});
+    Job code{title, joined(compiler, {"-g0", "-c", "runtime.pch", "-o", "runtime.o"})};
+    std::string const said = run_jobs({&header, 1}, folder);
+    return said.empty() ? run_jobs({&code, 1}, folder) : said;
+}
+
+Words flags_for(Toolchain const& toolchain, fs::path const& folder)
+{
+    if (toolchain.is_clang)
+        return {"-include-pch", folder / "runtime.pch"};
+    return {"-include", folder / "runtime"};
+}
+
+Words code_in(Toolchain const& toolchain, fs::path const& folder)
+{
+    return toolchain.is_clang ? Words{folder / "runtime.o"} : Words{};
+}
+
+PrecompiledHeader header_in(Toolchain const& toolchain, fs::path const& folder)
+{
+    return {flags_for(toolchain, folder), joined(code_in(toolchain, folder), toolchain.link_flags)};
+}
+
+Words shared_link_flags(Toolchain const& toolchain)
+{
+    Words flags = toolchain.link_flags;
+    std::replace(flags.begin(), flags.end(), toolchain.libraries.front().string(),
+                 (toolchain.precompiled() / "runtime.so").string());
+    return flags;
+}
+
+/// All of the runtime as one shared library, which leaves next to nothing to link for a program.
+/// Only an installation has it: a program must not need what may vanish from the cache.
+std::string prelink(Toolchain const& toolchain, fs::path const& folder)
+{
+    if (toolchain.libraries.empty())
+        return "the toolchain names no library\n";
+    // The archive first: of a function that both have, its copy is the optimised one.
+    Job job{"linking the runtime, once",
+            {toolchain.linker, "-shared", "-o", "runtime.so", "-Wl,--whole-archive",
+             toolchain.libraries.front(), "-Wl,--no-whole-archive"}};
+    job.command = joined(joined(job.command, code_in(toolchain, folder)),
+                         joined(toolchain.link_flags, toolchain.fast_link_flags));
+    std::string const said = run_jobs({&job, 1}, folder);
+    fs::remove(folder / "runtime.o");
+    return said;
+}
+
+} // namespace
+
+PrecompiledHeader find_precompiled_header(Toolchain const& toolchain, BuildCache const& cache,
+                                          fs::path const& work)
+{
+    PrecompiledHeader const without{{}, toolchain.link_flags};
+    if (toolchain.mode != BuildMode::quick)
+        return without;
+    if (fs::exists(toolchain.precompiled()) && !cache.find("stale-" + toolchain.identity))
+        return {flags_for(toolchain, toolchain.precompiled()), shared_link_flags(toolchain)};
+    std::string const name = "precompiled-" + toolchain.compile_identity;
+    CacheLock const lock{cache.lock_file(name)};
+    if (auto const folder = cache.find(name))
+        return header_in(toolchain, *folder);
+    if (!precompile(toolchain, work / name).empty())
+        return without;
+    return header_in(toolchain, cache.keep(name, work / name));
+}
+
+void discard_precompiled_header(Toolchain const& toolchain, BuildCache const& cache)
+{
+    cache.remove("precompiled-" + toolchain.compile_identity);
+    cache.keep_note("stale-" + toolchain.identity, "");
+}
+
+std::string install_precompiled_header(Toolchain const& toolchain)
+{
+    TemporaryFolder const work{toolchain.folder};
+    std::string said = precompile(toolchain, work.path() / "made");
+    if (said.empty())
+        said = prelink(toolchain, work.path() / "made");
+    if (said.empty()) {
+        fs::path const installed = toolchain.precompiled();
+        fs::remove_all(installed.parent_path());
+        fs::create_directory(installed.parent_path());
+        fs::rename(work.path() / "made", installed);
+    }
+    return said;
+}
+
+} // namespace janus::driver

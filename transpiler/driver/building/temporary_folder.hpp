@@ -1,0 +1,35 @@
+//! A new, empty folder that is removed with all it holds when the object goes.
+#pragma once
+
+#include <cstdlib>
+#include <filesystem>
+#include <string>
+
+namespace janus::driver {
+
+class TemporaryFolder {
+public:
+    /// Throws std::filesystem::filesystem_error if none can be made in `parent`.
+    explicit TemporaryFolder(std::filesystem::path const& parent)
+    {
+        std::string pattern = std::filesystem::absolute(parent / "janusc-XXXXXX").string();
+        if (!::mkdtemp(pattern.data()))
+            throw std::filesystem::filesystem_error("cannot make a folder", parent,
+                                                    {errno, std::generic_category()});
+        path_ = pattern;
+    }
+    TemporaryFolder(TemporaryFolder const&) = delete;
+    TemporaryFolder& operator=(TemporaryFolder const&) = delete;
+    ~TemporaryFolder()
+    {
+        std::error_code ignored;
+        std::filesystem::remove_all(path_, ignored);
+    }
+
+    [[nodiscard]] std::filesystem::path const& path() const { return path_; }
+
+private:
+    std::filesystem::path path_;
+};
+
+} // namespace janus::driver

@@ -1,0 +1,147 @@
+#include "driver/prepare_program.hpp"
+
+#include "driver/building/content_hash.hpp"
+#include "driver/building/program_builder.hpp"
+#include "driver/commands.hpp"
+#include "driver/disk.hpp"
+
+#include <algorithm>
+#include <iomanip>
+#include <iostream>
+#include <sstream>
+
+namespace janus::driver {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Everything that decides what gets built, except what is in the files.
+std::string run_key(CommandLine const& line, Toolchain const& toolchain)
+{
+    Options const& options = line.options;
+    ContentHash hash;
+    hash.add(toolchain.identity).add(options.load.working_folder).add(options.load.module_root);
+    hash.add(options.analyze.profile);
+    for (auto const* list :
+         {&options.load.files, &options.load.siblings, &options.load.include_folders}) {
+        hash.add(static_cast<std::uint64_t>(list->size()));
+        for (std::string const& word : *list)
+            hash.add(word);
+    }
+    semantics::AnalyzeOptions const& analyze = options.analyze;
+    for (bool flag :
+         {analyze.wrap, analyze.strict, analyze.strict_receive, analyze.lenient,
+          analyze.implicit_interpolation, analyze.tests, options.test_main, options.load.no_main,
+          line.json, line.simulates, options.policy.warnings_are_errors})
+        hash.add(std::uint64_t{flag});
+    for (auto const* codes :
+         {&options.policy.enabled, &options.policy.disabled, &options.policy.as_errors}) {
+        hash.add(static_cast<std::uint64_t>(codes->size()));
+        for (diagnostics::Code code : *codes)
+            hash.add(static_cast<std::uint64_t>(code));
+    }
+    return hash.text();
+}
+
+/// Why the program cannot do what it is built for; empty if it can.
+std::string nothing_to_do(CommandLine const& line, semantics::Program const& program)
+{
+    auto const any = [&](auto const& has) {
+        return std::any_of(program.modules.begin(), program.modules.end(), has);
+    };
+    std::string const file = "'" + line.options.load.files.front() + "'";
+    auto const has_main = [](semantics::Module const* module) { return module->main != nullptr; };
+    if (line.simulates && any(has_main))
+        return "";
+    if (line.command == Command::run)
+        return any(has_main) ? ""
+                             : "nothing to run: " + file +
+                                   " has neither a `main` nor statements outside of functions";
+    return any([](semantics::Module const* module) { return !module->tests.empty(); })
+               ? ""
+               : "nothing to test: there is no `test \"name\" do … end` in " + file;
+}
+
+/// Where the headers of `use cpp` are looked for: beside the sources, then in the -I folders.
+std::vector<std::string> header_folders(Result const& result, LoadOptions const& load)
+{
+    bool foreign = false;
+    for (ast::Module const& module : result.loaded.syntax)
+        for (ast::Item const& item : module.items)
+            foreign |= item.import && item.import->kind == ast::Import::Kind::use_foreign;
+    std::vector<std::string> folders;
+    if (!foreign)
+        return folders;
+    for (std::string const& file : result.loaded.read_files)
+        folders.push_back(fs::absolute(file).parent_path().string());
+    folders.insert(folders.end(), load.include_folders.begin(), load.include_folders.end());
+    return folders;
+}
+
+/// As the compiler saw them, though they may have been saved again since.
+Inputs inputs_of(Loaded const& loaded, LoadOptions const& load)
+{
+    Inputs inputs;
+    for (source::SourceFile const& source : loaded.sources)
+        inputs.add(loaded.read_files[source.id()], source.text());
+    for (std::string const& file : loaded.absent_files)
+        inputs.add(file, std::nullopt);
+    for (auto const* named : {&load.files, &load.siblings})
+        for (std::string const& file : *named)
+            inputs.add(file, Disk{}.read(file));
+    return inputs;
+}
+
+// The note of a run: its inputs, the program's entry, and its warnings, which are printed again.
+std::optional<PreparedProgram> recall_run(BuildCache const& cache, std::string const& name)
+{
+    std::istringstream note{cache.find_note(name).value_or("")};
+    PreparedProgram program;
+    program.inputs = Inputs::read(note);
+    std::string entry;
+    std::string warnings;
+    if (note >> entry >> std::quoted(warnings) && program.inputs.are_unchanged())
+        program.executable = cached_program(cache, entry);
+    if (!program.executable)
+        return std::nullopt;
+    std::cerr << warnings << std::flush;
+    return program;
+}
+
+} // namespace
+
+PreparedProgram prepare_program(CommandLine const& line)
+{
+    auto const found = find_toolchain(line.mode);
+    if (auto const* const error = std::get_if<ToolchainError>(&found))
+        return {std::nullopt, fail(error->text), inputs_of({}, line.options.load)};
+    Toolchain const& toolchain = std::get<Toolchain>(found);
+    BuildCache const cache = cache_of(line);
+    std::string const name = "run-" + run_key(line, toolchain);
+    if (auto const known = recall_run(cache, name))
+        return *known;
+
+    auto const result = compile(Disk{}, line.options);
+    Inputs inputs = inputs_of(result->loaded, line.options.load);
+    if (int const code = report(*result, line.json))
+        return {std::nullopt, code, inputs};
+    if (std::string const problem = nothing_to_do(line, *result->program); !problem.empty()) {
+        std::cerr << "janusc: error: " << problem << std::endl;
+        return {std::nullopt, 1, inputs};
+    }
+    BuiltProgram const built = build_program(toolchain, cache, result->generated,
+                                             header_folders(*result, line.options.load));
+    std::cerr << built.messages << std::flush;
+    inputs.add(built.headers);
+    if (built.executable && !built.entry.empty()) {
+        std::ostringstream note;
+        note << inputs.text() << built.entry << '\n'
+             << std::quoted(report_text(*result, line.json));
+        cache.keep_note(name, note.str());
+    }
+    cache.trim();
+    return {built.executable, 1, inputs};
+}
+
+} // namespace janus::driver

@@ -1,0 +1,128 @@
+#include "driver/watch.hpp"
+
+#include "driver/commands.hpp"
+
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <iostream>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+namespace janus::driver {
+
+namespace {
+
+// Reading a program's files ten times a second costs nothing to speak of, and unlike inotify it
+// works with every editor's way to save, and on folders shared with containers.
+constexpr int look_milliseconds = 100;
+// Twice the time that an actor may take to stop by default.
+constexpr int stop_milliseconds = 10'000;
+
+std::sig_atomic_t volatile told_to_end = 0;
+std::sig_atomic_t volatile terminal_told_program = 0;
+
+void end_on_signals()
+{
+    struct sigaction action {};
+    action.sa_flags = SA_SIGINFO | SA_RESTART;
+    action.sa_sigaction = [](int signal, siginfo_t* info, void*) {
+        told_to_end = 1;
+        terminal_told_program = signal == SIGINT && info->si_code == SI_KERNEL;
+    };
+    for (int const signal : {SIGINT, SIGTERM, SIGHUP})
+        ::sigaction(signal, &action, nullptr);
+}
+
+void pause_for(int milliseconds)
+{
+    ::poll(nullptr, 0, milliseconds);
+}
+
+void say(std::string const& text)
+{
+    std::cerr << "janusc: " + text + "\n" << std::flush;
+}
+
+class WatchedProgram {
+public:
+    WatchedProgram() = default;
+    WatchedProgram(WatchedProgram const&) = delete;
+    WatchedProgram& operator=(WatchedProgram const&) = delete;
+    ~WatchedProgram() { stop(); }
+
+    [[nodiscard]] bool is_running() const { return pid_ > 0; }
+
+    void restart(std::function<int()> const& start)
+    {
+        stop();
+        pid_ = ::fork();
+        if (pid_ == 0) {
+            ::prctl(PR_SET_PDEATHSIG, SIGTERM); // if janusc is killed
+            ::_exit(start());
+        }
+        if (pid_ < 0)
+            fail(std::string{"cannot start the program: "} + std::strerror(errno));
+    }
+
+    /// How it has ended, once.
+    std::optional<std::string> end()
+    {
+        int status = 0;
+        if (!is_running() || ::waitpid(pid_, &status, WNOHANG) == 0)
+            return std::nullopt;
+        pid_ = -1;
+        return WIFEXITED(status) ? "exit code " + std::to_string(WEXITSTATUS(status))
+                                 : std::string{::strsignal(WTERMSIG(status))};
+    }
+
+private:
+    void stop()
+    {
+        // A second signal would end it without its `on_stop`s.
+        if (is_running() && !terminal_told_program)
+            ::kill(pid_, SIGTERM);
+        for (int waited = 0; is_running() && !end(); waited += 5) {
+            if (waited == stop_milliseconds) {
+                say("the program does not stop and is killed");
+                ::kill(pid_, SIGKILL);
+            }
+            pause_for(5);
+        }
+    }
+
+    pid_t pid_ = -1;
+};
+
+} // namespace
+
+int watch(std::function<PreparedProgram()> const& prepare,
+          std::function<int(Executable const&)> const& start)
+{
+    end_on_signals();
+    WatchedProgram running;
+    for (bool first = true; !told_to_end; first = false) {
+        PreparedProgram const program = prepare();
+        if (told_to_end)
+            break;
+        if (program.executable) {
+            if (!first)
+                say("starting again");
+            running.restart([&] { return start(*program.executable); });
+        } else {
+            say(running.is_running() ? "the old program runs on; waiting for a change"
+                                     : "waiting for a change");
+        }
+        while (!told_to_end && program.inputs.are_unchanged()) {
+            if (auto const how = running.end())
+                say("ended (" + *how + "); waiting for a change");
+            pause_for(look_milliseconds);
+        }
+        pause_for(20); // some editors empty a file before they write it
+    }
+    return 0;
+}
+
+} // namespace janus::driver
