@@ -21,14 +21,7 @@ while (($# > 0)); do
 done
 [[ "$rounds" =~ ^[1-9][0-9]*$ ]] || { echo "bench: --rounds needs a number" >&2 && exit 2; }
 
-before=""
-for folder in "$older/bin/workloads" "$older/build/release/bin/workloads"; do
-    [[ ! -x "$folder/ping_pong" ]] || before="$folder"
-done
-if [[ -z "$before" ]]; then
-    echo "bench: no workloads in '$older'; build them there with: ./dev bench W1a" >&2
-    exit 2
-fi
+before="$(older_build "$older" bin/workloads/ping_pong)/bin/workloads"
 
 # Nanoseconds for each message; of idle actors, bytes for each.
 measure() { # FOLDER PROGRAM ARGUMENTS...
@@ -44,11 +37,6 @@ measure() { # FOLDER PROGRAM ARGUMENTS...
         echo "$count $(cat "$usage")"
     done | awk 'NR == 1 { base = $3 } END { printf "%.3f\n", ($3 - base) * 1024 / $1 }'
     rm -f "$usage"
-}
-
-median() {
-    sort -n | awk '{ all[NR] = $1 }
-        END { print (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2 }'
 }
 
 printf '%-8s %9s %9s %7s\n' "" before now ratio

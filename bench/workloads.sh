@@ -1,4 +1,4 @@
-# The actor workloads: name, program, its arguments. Sourced by suite.sh and against.sh.
+# The actor workloads: name, program, its arguments; and what the scripts here share.
 
 workloads=(
     "W1a ping_pong 1 1000000"
@@ -21,4 +21,19 @@ is_wanted() { # NAME WANTED...
     (($# > 0)) || return 0
     for other in "$@"; do [[ "$name" != "$other" ]] || return 0; done
     return 1
+}
+
+median() {
+    sort -n | awk '{ all[NR] = $1 }
+        END { print (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2 }'
+}
+
+# Prints the build folder that the user means: this one, or build/release in it.
+older_build() { # FOLDER PROGRAM-IN-IT
+    local folder
+    for folder in "$1" "$1/build/release"; do
+        [[ ! -x "$folder/$2" ]] || { realpath "$folder" && return; }
+    done
+    echo "bench: no $2 in '$1'; build it there with: ./dev bench W1a" >&2
+    return 2
 }

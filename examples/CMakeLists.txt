@@ -6,6 +6,9 @@ if(NOT TARGET janus::janusc OR NOT TARGET janus::runtime)
   return()
 endif()
 
+# Each is small, and built once.
+set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
+
 file(GLOB folders CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}"
   "${CMAKE_CURRENT_SOURCE_DIR}/*")
 foreach(folder IN LISTS folders)

@@ -1,5 +1,7 @@
 # The actor workloads, written in Janus; bench/suite.sh runs them beside their peers.
 
+set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON) # each is one file, built once
+
 file(GLOB workloads CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.jan")
 foreach(source IN LISTS workloads)
   cmake_path(GET source STEM name)

@@ -5,7 +5,7 @@ if(NOT TARGET demo)
   return()
 endif()
 
-foreach(example counter chat kv_store game_server)
+foreach(example counter chat kv_store game_server job_board)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/${example}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/expected_output.sh" "$<TARGET_FILE:${example}>"
             "${PROJECT_SOURCE_DIR}/examples/${example}/main.jan")
