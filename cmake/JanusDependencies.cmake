@@ -5,7 +5,6 @@ find_package(Threads REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS headers)
 find_package(SQLite3 3.40 REQUIRED)
 find_package(fmt 9 CONFIG REQUIRED)
-find_package(spdlog 1.10 CONFIG REQUIRED)
 find_package(CLI11 2.1 CONFIG REQUIRED)
 find_package(pegtl 3.2 CONFIG REQUIRED)
 

@@ -19,15 +19,18 @@ function(janus_own_target target)
   janus_set_warnings(${target})
 endfunction()
 
-# Only headers from outside, and none that brings a name which ours could be taken for (<filesystem>
-# has std::quoted): ours change, and a change would compile everything anew. A build
-# without JANUS_PRECOMPILE shows whether every file includes what it needs.
+# The standard headers and those named: only what nearly all sources read anyway, and none that
+# brings a name which ours could be taken for (<filesystem> has std::quoted). A build without
+# JANUS_PRECOMPILE shows whether every file includes what it needs.
 function(janus_precompile target)
   if(JANUS_PRECOMPILE)
     target_precompile_headers(${target} PRIVATE ${ARGN}
       <algorithm> <array> <charconv> <cstdint> <deque> <functional> <map> <memory>
       <optional> <set> <span> <string> <string_view> <unordered_map> <unordered_set> <utility>
       <variant> <vector>)
+    # Else clang refuses the one that ccache has kept, once a header was touched.
+    target_compile_options(${target} PRIVATE
+      "$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
   endif()
 endfunction()
 
@@ -39,7 +42,7 @@ function(janus_compile_together target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
   target_compile_options(${target} PRIVATE
     $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage> $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
-  set(files_in_one_go 8)
+  set(files_in_one_go 16)
   set(last_folder "")
   foreach(source IN LISTS ARGN)
     cmake_path(GET source PARENT_PATH folder)

@@ -1,4 +1,4 @@
-# Tests of programs that are compiled together: a program of its own costs some seconds, one of 25
+# Tests of programs that are compiled together: a program of its own costs some seconds, one of 60
 # in the same C++ file less than one.
 
 # _janus_add_program_batch(<label> <harness> <number> <program>...): one executable; its first
@@ -20,10 +20,15 @@ function(_janus_add_program_batch label harness number)
               "$<TARGET_FILE:${target}>" "${name}" "${CMAKE_CURRENT_SOURCE_DIR}/${program}")
     set_tests_properties("${test}" PROPERTIES LABELS ${label} TIMEOUT 120
       ENVIRONMENT "JANUS_STORE=memory")
+    if(JANUS_TEST_JANUSC_RUN AND harness STREQUAL "run_program.sh")
+      janus_add_program_test("${label}/${name} by janusc run" ${label}
+        "${CMAKE_CURRENT_SOURCE_DIR}/${program}" --module-root "${CMAKE_CURRENT_SOURCE_DIR}")
+    endif()
   endforeach()
   configure_file("${PROJECT_SOURCE_DIR}/tests/harness/batch.cpp.in" "${target}.cpp" @ONLY)
   add_executable(${target} "${CMAKE_CURRENT_BINARY_DIR}/${target}.cpp")
   janus_own_target(${target})
+  set_target_properties(${target} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
   # g++ takes what is included for a header, whose lambdas other files would see.
   target_compile_options(${target} PRIVATE
     $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
@@ -46,8 +51,8 @@ function(janus_add_program_batches label)
   set(number 0)
   while(programs)
     list(LENGTH programs length)
-    if(length GREATER 25)
-      set(length 25)
+    if(length GREATER 60)
+      set(length 60)
     endif()
     list(SUBLIST programs 0 ${length} batch)
     list(REMOVE_ITEM programs ${batch})

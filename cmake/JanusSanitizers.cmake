@@ -8,3 +8,11 @@ if(JANUS_SANITIZE)
     add_compile_options(-fno-sanitize-recover=undefined)
   endif()
 endif()
+
+# The transpiler shares no code with the runtime, so it may do without; so do those that link it.
+function(janus_exempt_from_sanitizers target)
+  if(JANUS_SANITIZE AND NOT JANUS_SANITIZE_TRANSPILER)
+    target_compile_options(${target} PUBLIC -fno-sanitize=all)
+    target_link_options(${target} PUBLIC -fno-sanitize=all)
+  endif()
+endfunction()

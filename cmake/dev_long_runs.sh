@@ -3,7 +3,7 @@
 # Sets `preset` to the build that $1 names, if it names one.
 choose_build() {
     case "$1" in
-    dev | clang | thread) preset="$1" ;;
+    dev | gcc | thread | clang | full) preset="$1" ;;
     *) return 1 ;;
     esac
 }

@@ -2,10 +2,10 @@
 # `dev`.
 
 packages=(
-    g++ cmake ninja-build ccache gdb
+    g++ cmake ninja-build ccache mold gdb
     libboost1.81-dev libboost-serialization1.81-dev libboost-json1.81-dev
     libboost-stacktrace1.81-dev
-    libfmt-dev libspdlog-dev libcli11-dev libsqlite3-dev libssl-dev
+    libfmt-dev libcli11-dev libsqlite3-dev libssl-dev
     tao-pegtl-dev catch2 libbenchmark-dev
     clang-19 libclang-rt-19-dev clang-format
 )

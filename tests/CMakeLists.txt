@@ -1,14 +1,21 @@
 # Every test carries the label of its folder: `ctest -L unit`. A build for a part of the tests (the
-# presets clang and thread) names the folders it wants in JANUS_TEST_FOLDERS.
+# presets gcc and thread) names the folders it wants in JANUS_TEST_FOLDERS.
 
 set(JANUS_TEST_FOLDERS "" CACHE STRING "The folders of tests to build; empty for all")
 set(JANUS_TEST_PREFIX "" CACHE STRING "What the names of the tests begin with")
 option(JANUS_TEST_ALL "Also the slow tests" OFF)
+option(JANUS_TEST_JANUSC_RUN "Each program of the language's tests also through `janusc run`" OFF)
+
+# Optimising a test takes longer than it will ever run. The libraries and the examples are built as
+# the build type says.
+if(NOT JANUS_TEST_ALL)
+  add_compile_options(-O0 $<$<CXX_COMPILER_ID:GNU>:-ffold-simple-inlines>)
+endif()
 
 set(folders ${JANUS_TEST_FOLDERS})
 if(NOT folders)
   set(folders unit runtime golden ui run conformance scenarios seed oracle fuzz examples docs driver
-    debugging compiler cmake dev tidy sim soak)
+    debugging cmake dev tidy sim soak)
 endif()
 
 find_package(Catch2 2.13 CONFIG REQUIRED)
@@ -20,19 +27,22 @@ include(JanusProgramBatches)
 janus_folder_sources(harness_sources "${CMAKE_CURRENT_SOURCE_DIR}/harness")
 add_library(janus_test_main STATIC ${harness_sources})
 janus_own_target(janus_test_main)
+if(NOT JANUS_SANITIZE_TRANSPILER)
+  target_compile_options(janus_test_main PRIVATE -fno-sanitize=all)
+endif()
 target_include_directories(janus_test_main PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/harness")
 target_link_libraries(janus_test_main PUBLIC Catch2::Catch2)
 
-# janus_add_test_folder(<folder> <library>...): one executable from all sources of tests/<folder>;
-# each test case is a CTest test of its own.
-function(janus_add_test_folder folder)
+# janus_add_test_folder(<folder> <header> <library>...): one executable from all sources of
+# tests/<folder>, most of which read the header; each test case is a CTest test of its own.
+function(janus_add_test_folder folder header)
   janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}/${folder}")
   if(NOT folder IN_LIST folders OR NOT sources)
     return()
   endif()
   add_executable(${folder}_tests ${sources})
   janus_own_target(${folder}_tests)
-  janus_precompile(${folder}_tests <catch2/catch.hpp> <atomic> <chrono> <coroutine>)
+  janus_precompile(${folder}_tests <catch2/catch.hpp> <chrono> ${header})
   janus_compile_together(${folder}_tests ${sources})
   target_compile_definitions(${folder}_tests PRIVATE JANUS_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   target_link_libraries(${folder}_tests PRIVATE janus_test_main ${ARGN})
@@ -43,10 +53,10 @@ function(janus_add_test_folder folder)
 endfunction()
 
 if(TARGET janus_compiler)
-  janus_add_test_folder(unit janus_compiler fmt::fmt taocpp::pegtl)
+  janus_add_test_folder(unit <semantics/analyze.hpp> janus_compiler fmt::fmt taocpp::pegtl)
 endif()
 if(TARGET janus_runtime)
-  janus_add_test_folder(runtime janus_runtime fmt::fmt SQLite::SQLite3)
+  janus_add_test_folder(runtime <janus/actor.hpp> janus_runtime fmt::fmt SQLite::SQLite3)
 endif()
 if(TARGET runtime_tests)
   target_include_directories(runtime_tests PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")

@@ -7,15 +7,17 @@ endif()
 set(work "${CMAKE_CURRENT_BINARY_DIR}/work")
 set(staging "${work}/staging")
 
-add_test(NAME "cmake: install"
+add_test(NAME "${JANUS_TEST_PREFIX}cmake: install"
   COMMAND ${CMAKE_COMMAND} --install "${PROJECT_BINARY_DIR}" --config $<CONFIG>
           --prefix "${staging}")
-set_tests_properties("cmake: install" PROPERTIES LABELS cmake FIXTURES_SETUP staging TIMEOUT 120)
+set_tests_properties("${JANUS_TEST_PREFIX}cmake: install" PROPERTIES
+  LABELS cmake FIXTURES_SETUP ${JANUS_TEST_PREFIX}staging TIMEOUT 120)
 
 function(janus_add_cmake_test name script generator)
-  add_test(NAME "cmake: ${name}" COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/${script}" ${ARGN})
-  set_tests_properties("cmake: ${name}" PROPERTIES
-    LABELS cmake FIXTURES_REQUIRED staging TIMEOUT 600 SKIP_RETURN_CODE 77
+  add_test(NAME "${JANUS_TEST_PREFIX}cmake: ${name}"
+    COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/${script}" ${ARGN})
+  set_tests_properties("${JANUS_TEST_PREFIX}cmake: ${name}" PROPERTIES
+    LABELS cmake FIXTURES_REQUIRED ${JANUS_TEST_PREFIX}staging TIMEOUT 600 SKIP_RETURN_CODE 77
     ENVIRONMENT "CMAKE=${CMAKE_COMMAND};GENERATOR=${generator};CXX_COMPILER=${CMAKE_CXX_COMPILER};\
 SANITIZE=${JANUS_SANITIZE};TEST_FOLDER=${CMAKE_CURRENT_SOURCE_DIR};WORK=${work};\
 STAGING=${staging};JANUS_SOURCE=${PROJECT_SOURCE_DIR}")

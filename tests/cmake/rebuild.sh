@@ -32,7 +32,7 @@ counts() { # WHAT GENERATED COMPILED
         exit 1
     }
     generated="$(grep -c "Transpiling " "$folder/log" || true)"
-    compiled="$(grep -c "Building CXX object" "$folder/log" || true)"
+    compiled="$(grep -c "Building CXX object.*\.jan\.cpp" "$folder/log" || true)"
     expect "$1: generated, compiled" "$2, $3" "$generated, $compiled"
     settle
 }

@@ -1,7 +1,6 @@
 # The Janus in the README and in the documentation compiles, and prints what stands there.
 
-# With sanitizers it would take four times as long, and those look at the programs of other folders.
-if(NOT TARGET janusc OR NOT TARGET janus_runtime OR JANUS_SANITIZE)
+if(NOT TARGET janusc OR NOT TARGET janus_runtime)
   return()
 endif()
 

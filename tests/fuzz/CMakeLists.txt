@@ -18,7 +18,7 @@ function(janus_add_fuzz_target name)
   else()
     target_sources(${target} PRIVATE replay.cpp)
     add_test(NAME "${test}" COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/replay.sh"
-      "$<TARGET_FILE:${target}>")
+      "$<TARGET_FILE:${target}>" $<IF:$<OR:$<CONFIG:Release>,$<BOOL:${JANUS_TEST_ALL}>>,1,10>)
   endif()
   set_tests_properties("${test}" PROPERTIES LABELS fuzz TIMEOUT 900)
 endfunction()

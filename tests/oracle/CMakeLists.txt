@@ -9,6 +9,7 @@ endif()
 janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}")
 add_executable(oracle ${sources})
 janus_own_target(oracle)
+janus_compile_together(oracle ${sources})
 target_link_libraries(oracle PRIVATE janus_compiler fmt::fmt)
 add_test(NAME "${JANUS_TEST_PREFIX}oracle/random_programs"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/oracle.sh" "$<TARGET_FILE:oracle>"

@@ -9,7 +9,7 @@ using namespace semantics;
 
 namespace {
 
-Value number(Number value)
+Value number_value(Number value)
 {
     Value made;
     made.number = value;
@@ -65,9 +65,9 @@ Value Interpreter::builtin(Function const& function, Call const& node, Frame& fr
     if (name == "unwrap_or")
         return self.present ? self.parts[0] : rest[0];
     if (name == "is_some" || name == "is_ok")
-        return number(self.present ? 1 : 0);
+        return number_value(self.present ? 1 : 0);
     if (name == "is_none")
-        return number(self.present ? 0 : 1);
+        return number_value(self.present ? 0 : 1);
     if (name == "map")
         return self.present ? some(call_value(rest[0], {self.parts[0]})) : Value{};
     if (name == "unwrap") {
@@ -83,9 +83,9 @@ Value Interpreter::list_method(std::string_view name, Value& self, std::vector<V
 {
     auto& parts = self.parts;
     if (name == "len")
-        return number(static_cast<Number>(parts.size()));
+        return number_value(static_cast<Number>(parts.size()));
     if (name == "is_empty")
-        return number(parts.empty() ? 1 : 0);
+        return number_value(parts.empty() ? 1 : 0);
     if (name == "push" || name == "append" || name == "add") {
         parts.push_back(rest[0]);
         return {};
@@ -111,8 +111,8 @@ Value Interpreter::list_method(std::string_view name, Value& self, std::vector<V
         auto const found = std::find_if(parts.begin(), parts.end(),
                                         [&](Value const& part) { return equal(part, rest[0]); });
         if (name == "contains")
-            return number(found != parts.end() ? 1 : 0);
-        return found == parts.end() ? Value{} : some(number(found - parts.begin()));
+            return number_value(found != parts.end() ? 1 : 0);
+        return found == parts.end() ? Value{} : some(number_value(found - parts.begin()));
     }
     if (name == "reverse" || name == "reversed") {
         std::reverse(parts.begin(), parts.end());
@@ -143,12 +143,12 @@ Value Interpreter::list_of_list(std::string_view name, Value& self, std::vector<
         Number sum = 0;
         for (Value const& part : parts)
             sum = compute(BinaryOp::add, sum, part.number, node.type);
-        return number(sum);
+        return number_value(sum);
     }
     if (name == "enumerate") {
         for (std::size_t at = 0; at < parts.size(); ++at) {
             Value pair;
-            pair.parts = {number(static_cast<Number>(at)), parts[at]};
+            pair.parts = {number_value(static_cast<Number>(at)), parts[at]};
             parts[at] = std::move(pair);
         }
         return self;
@@ -169,14 +169,14 @@ Value Interpreter::list_closure(std::string_view name, Value& self, std::vector<
     for (Value const& part : self.parts) {
         Value given = call_value(rest[0], {part});
         if ((any || name == "all") && (given.number != 0) == any)
-            return number(any ? 1 : 0);
+            return number_value(any ? 1 : 0);
         if (name == "map")
             made.parts.push_back(std::move(given));
         else if (name == "filter" && given.number != 0)
             made.parts.push_back(part);
     }
     if (name == "all")
-        return number(1);
+        return number_value(1);
     if (name == "map" || name == "filter" || any || name == "each")
         return made;
     throw Unknown{"list method " + std::string(name)};
@@ -186,9 +186,9 @@ Value Interpreter::map_method(std::string_view name, Value& self, std::vector<Va
 {
     auto& parts = self.parts;
     if (name == "len")
-        return number(static_cast<Number>(parts.size() / 2));
+        return number_value(static_cast<Number>(parts.size() / 2));
     if (name == "is_empty")
-        return number(parts.empty() ? 1 : 0);
+        return number_value(parts.empty() ? 1 : 0);
     if (name == "keys" || name == "values") {
         Value made;
         for (std::size_t at = name == "keys" ? 0 : 1; at < parts.size(); at += 2)
@@ -202,7 +202,7 @@ Value Interpreter::map_method(std::string_view name, Value& self, std::vector<Va
         return known ? some(*known) : Value{};
     }
     if (name == "contains" || name == "has")
-        return number(known ? 1 : 0);
+        return number_value(known ? 1 : 0);
     if (name == "set" || name == "put" || name == "insert") {
         if (known)
             *known = rest[1];
@@ -225,13 +225,13 @@ Value Interpreter::string_method(std::string_view name, Value& self, std::vector
 {
     Value made;
     if (name == "len" || name == "length")
-        return number(static_cast<Number>(self.text.size()));
+        return number_value(static_cast<Number>(self.text.size()));
     if (name == "is_empty")
-        return number(self.text.empty() ? 1 : 0);
+        return number_value(self.text.empty() ? 1 : 0);
     if (name == "contains")
-        return number(self.text.find(rest[0].text) != std::string::npos ? 1 : 0);
+        return number_value(self.text.find(rest[0].text) != std::string::npos ? 1 : 0);
     if (name == "starts_with")
-        return number(self.text.starts_with(rest[0].text) ? 1 : 0);
+        return number_value(self.text.starts_with(rest[0].text) ? 1 : 0);
     if (name == "to_upper" || name == "to_lower") {
         bool const up = name == "to_upper";
         for (char& letter : self.text)
@@ -245,7 +245,8 @@ Value Interpreter::string_method(std::string_view name, Value& self, std::vector
     }
     if (name == "index_of") {
         auto const found = self.text.find(rest[0].text);
-        return found == std::string::npos ? Value{} : some(number(static_cast<Number>(found)));
+        return found == std::string::npos ? Value{}
+                                          : some(number_value(static_cast<Number>(found)));
     }
     throw Unknown{"string method " + std::string(name)};
 }
@@ -274,12 +275,12 @@ Value Interpreter::intrinsic(IntrinsicCall const& node, Frame& frame)
             throw Panic{"P004"};
         return {};
     case Intrinsic::abs:
-        return number(fitting(
+        return number_value(fitting(
             given.parts[0].number < 0 ? -given.parts[0].number : given.parts[0].number, node.type));
     case Intrinsic::min:
-        return number(std::min(given.parts[0].number, given.parts[1].number));
+        return number_value(std::min(given.parts[0].number, given.parts[1].number));
     case Intrinsic::max:
-        return number(std::max(given.parts[0].number, given.parts[1].number));
+        return number_value(std::max(given.parts[0].number, given.parts[1].number));
     default:
         throw Unknown{"intrinsic " + std::to_string(static_cast<int>(node.intrinsic))};
     }
@@ -312,7 +313,7 @@ Value Interpreter::convert(Convert const& node, Frame& frame)
     case Conversion::widen:
         return operand;
     case Conversion::cast:
-        return number(fitting(operand.number, node.type));
+        return number_value(fitting(operand.number, node.type));
     case Conversion::forget:
         return {};
     default:

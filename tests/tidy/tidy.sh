@@ -120,7 +120,7 @@ store: values seams codec
 grain: values codec seams memory scheduler message actor store
 supervision: values seams message actor grain
 files: values seams scheduler message actor task
-net: values json seams observe message actor task
+net: values json seams scheduler message actor task
 sim: values seams message actor store grain peer node
 node: values seams observe scheduler message actor grain supervision peer
 program: values seams observe scheduler message actor store grain sim node'
@@ -142,7 +142,7 @@ files: files
 net: asio http
 node: cluster options system
 program: program testing
-everybody: actor core'
+everybody: actor core precompiled'
 
 check_layers_of() { # FOLDER LAYERS
     own_files "$1" -- .cpp .hpp | xargs -r awk -v root="$1" -v layers="$2" '
@@ -248,7 +248,7 @@ check_libraries() {
         find_in_code '^ *#include *<boost/(asio|beast|archive|serialization)' \
             'a public header with Asio or Boost.Serialization'
     own_files runtime-lib/include -- .hpp |
-        find_in_code '^ *#include *<(fmt|spdlog|tao|CLI|sqlite3)' \
+        find_in_code '^ *#include *<(fmt|tao|CLI|sqlite3)' \
             'a public header with a library its readers need not have'
     own_files runtime-lib/src -- .hpp | grep -v '^runtime-lib/src/net/' |
         find_in_code '^ *#include *<boost/(asio|beast)' 'Asio in a header outside of src/net'
