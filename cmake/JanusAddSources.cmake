@@ -136,6 +136,9 @@ ${target}_janus_generate.dir/compiler_depend.internal")
   target_link_libraries("${target}" ${scope} janus::runtime)
   # SKIP_LINTING is known from CMake 3.27 on and ignored before.
   set_source_files_properties(${units} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_LINTING ON)
+  # An actor need not use its parameters.
+  set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
+    $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-private-field>)
   if(arg_RELATIVE_PATHS)
     # The compiler calls both folders `.`, the debugger's own; where one is in the other, the last
     # that fits counts.

@@ -3,6 +3,8 @@
 
 # What a program is built with: generated code must be free of warnings.
 set(JANUS_PROGRAM_FLAGS "-Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror")
+# An actor need not use its parameters.
+string(APPEND JANUS_PROGRAM_FLAGS " -Wno-unused-private-field")
 
 # janus_add_program_test(<name> <label> <first.jan> [<other.jan>...])
 function(janus_add_program_test name label)

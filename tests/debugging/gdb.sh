@@ -137,7 +137,7 @@ expect_lines 'stock = Stock <2>' 'shop = Shop <3>' \
     'exception thrown' "at $work/shop.jan:$crash" 'Saved corefile'
 
 # The same crash from the core file, by somebody who trusts the folder of the programs.
-program=$(ls -t cache/entry/program-*)
+program=$(ls -t cache/entry/program-*/program)
 {
     echo "set width 0"
     echo "backtrace"

@@ -17,7 +17,8 @@ actor Picker implements PickMsg do
 end
 func main() do
     let picker = spawn Picker
-    println(picker.ask(.Pick { at: 1 }), " ", picker.ask(.Pick { at: 5 }), " ", "ab".find("b"))
+    println(picker.ask(.Pick { at: 1 }), " ", picker.ask(.Pick { at: 5 }), " ",
+        "ab".index_of("b"))
 end
 TEXT
 check() {
