@@ -1,4 +1,4 @@
-# The commands of `dev` that run something for long: `sim` and `soak`. Sourced by `dev`.
+# The commands of `dev` that run something for long: `sim`, `soak` and `crash`. Sourced by `dev`.
 
 # Sets `preset` to the build that $1 names, if it names one.
 choose_build() {
@@ -64,4 +64,13 @@ command_soak() {
     say "building soak in build/$preset"
     build "$preset" soak
     "$root/build/$preset/bin/soak" --seconds "$seconds" --seed "$seed"
+}
+
+command_crash() {
+    local preset=gcc
+    ! choose_build "${1:-}" || shift
+    set_up
+    say "building crash_ledgers in build/$preset"
+    build "$preset" crash_ledgers
+    bash "$root/tests/crash/crash.sh" "$root/build/$preset/bin/crash_ledgers" "$@"
 }

@@ -2,10 +2,10 @@
 # `dev`.
 
 packages=(
-    g++ cmake ninja-build ccache mold gdb
+    g++ cmake ninja-build ccache mold gdb procps
     libboost1.81-dev libboost-serialization1.81-dev libboost-json1.81-dev
     libboost-stacktrace1.81-dev
-    libfmt-dev libcli11-dev libsqlite3-dev libssl-dev
+    libfmt-dev libcli11-dev libsqlite3-dev libpq-dev zlib1g-dev libssl-dev
     tao-pegtl-dev catch2 libbenchmark-dev
     clang-19 libclang-rt-19-dev clang-format
 )

@@ -15,7 +15,7 @@ endif()
 set(folders ${JANUS_TEST_FOLDERS})
 if(NOT folders)
   set(folders unit runtime golden ui run conformance scenarios seed oracle fuzz examples docs driver
-    debugging cmake dev tidy sim soak)
+    debugging cmake dev tidy sim soak crash)
 endif()
 
 find_package(Catch2 2.13 CONFIG REQUIRED)
@@ -49,7 +49,7 @@ function(janus_add_test_folder folder header)
   catch_discover_tests(${folder}_tests
     TEST_PREFIX "${JANUS_TEST_PREFIX}${folder}/"
     EXTRA_ARGS --warn NoTests
-    PROPERTIES LABELS ${folder} TIMEOUT 120)
+    PROPERTIES LABELS ${folder} TIMEOUT 120 SKIP_REGULAR_EXPRESSION "skipped:")
 endfunction()
 
 if(TARGET janus_compiler)

@@ -165,7 +165,7 @@ def janus_set(value):
 
 def janus_double_ended(value):
     content = janus_shared(value["elements_"])
-    return janus_parts(janus_deque(content) if content is not None else ())
+    return janus_parts(janus_deque(content["elements"]) if content is not None else ())
 
 
 def janus_option(value):

@@ -40,7 +40,7 @@ public:
     T& operator[](Index index)
     {
         std::size_t const at = index.within(content().size());
-        return elements_.own()[at];
+        return change(at)[at];
     }
     T const& at(Index index) const { return (*this)[index]; }
     Option<T> get(std::int64_t index) const
@@ -48,8 +48,14 @@ public:
         return index >= 0 && index < len() ? Option<T>(begin()[index]) : Option<T>();
     }
 
-    void push_back(T element) { elements_.own().push_back(std::move(element)); }
-    void push_front(T element) { elements_.own().push_front(std::move(element)); }
+    void push_back(T element) { change(content().size()).push_back(std::move(element)); }
+    void push_front(T element)
+    {
+        Content& own = elements_.own();
+        own.elements.push_front(std::move(element));
+        own.journal.shift(-1);
+        own.journal.note(0);
+    }
     void push(T element) { push_back(std::move(element)); }
     void enqueue(T element) { push_back(std::move(element)); }
     Option<T> pop_back()
@@ -57,7 +63,7 @@ public:
         if (is_empty()) {
             return none;
         }
-        std::deque<T>& elements = elements_.own();
+        std::deque<T>& elements = change(content().size() - 1);
         Option<T> taken(std::move(elements.back()));
         elements.pop_back();
         return taken;
@@ -67,7 +73,8 @@ public:
         if (is_empty()) {
             return none;
         }
-        std::deque<T>& elements = elements_.own();
+        std::deque<T>& elements = change(0);
+        elements_.own().journal.shift(1);
         Option<T> taken(std::move(elements.front()));
         elements.pop_front();
         return taken;
@@ -102,13 +109,26 @@ public:
     }
 
 private:
+    friend detail::JournalAccess;
+    struct Content {
+        std::deque<T> elements;
+        detail::Journal journal;
+    };
+
+    // For who changes, adds or removes the element at this position.
+    std::deque<T>& change(std::size_t at)
+    {
+        Content& own = elements_.own();
+        own.journal.note(at);
+        return own.elements;
+    }
     std::deque<T> const& content() const
     {
         static std::deque<T> const empty;
-        return elements_.get() ? *elements_.get() : empty;
+        return elements_.get() ? elements_.get()->elements : empty;
     }
 
-    detail::Shared<std::deque<T>> elements_;
+    detail::Shared<Content> elements_;
 };
 
 } // namespace janus

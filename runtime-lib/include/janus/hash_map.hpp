@@ -124,7 +124,7 @@ public:
         if (!contains(wanted.key)) [[unlikely]] {
             detail::panic_key(wanted.key, wanted.where);
         }
-        return std::get<1>(*table_.own().find(wanted.key));
+        return std::get<1>(table_.own().change(wanted.key));
     }
 
     List<K> keys() const
@@ -193,6 +193,7 @@ public:
     }
 
 private:
+    friend detail::JournalAccess;
     using Table = detail::HashTable<value_type, detail::FirstOfTuple>;
 
     value_type const* find(K const& key) const

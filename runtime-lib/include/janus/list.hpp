@@ -82,7 +82,7 @@ public:
     T& operator[](Index index)
     {
         std::size_t const at = index.within(elements_.size());
-        elements_.own_elements();
+        elements_.own_element(at);
         return elements_.data()[at];
     }
     // For reading, where the list could be written to: `[]` would make its elements its own.
@@ -106,7 +106,7 @@ public:
         if (is_empty()) {
             return none;
         }
-        elements_.own();
+        elements_.own_for(elements_.size() - 1, elements_.size());
         Option<T> taken(std::move(elements_.data()[elements_.size() - 1]));
         elements_.drop(1);
         return taken;
@@ -119,6 +119,7 @@ public:
         }
         auto const at = static_cast<std::size_t>(index.value);
         push(std::move(element));
+        elements_.own();
         T* const data = elements_.data();
         for (std::size_t i = elements_.size() - 1; i > at; --i) {
             std::swap(data[i], data[i - 1]);
@@ -127,7 +128,12 @@ public:
     T remove(Index index)
     {
         std::size_t const at = index.within(elements_.size());
-        elements_.own();
+        if (at == 0) { // as from a queue
+            elements_.own_for(0, elements_.size());
+            elements_.shift();
+        } else {
+            elements_.own();
+        }
         T* const data = elements_.data();
         T taken(std::move(data[at]));
         for (std::size_t i = at + 1; i < elements_.size(); ++i) {
@@ -140,7 +146,7 @@ public:
     void extend(List const& tail)
     {
         List const held(tail);
-        elements_.own(elements_.size() + held.elements_.size());
+        elements_.own_for(elements_.size(), elements_.size() + held.elements_.size());
         for (T const& element : held) {
             elements_.append(element);
         }
@@ -361,6 +367,7 @@ public:
 
 private:
     template <class> friend class Slice;
+    friend detail::JournalAccess;
 
     // A callback may change the list it was called from; the walk sees the elements of its start.
     List held() const { return *this; }

@@ -117,6 +117,8 @@ public:
     }
 
 private:
+    friend detail::JournalAccess;
+
     detail::Shared<detail::HashTable<T, detail::Itself>> table_;
 };
 

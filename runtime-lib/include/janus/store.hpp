@@ -13,6 +13,9 @@
 
 namespace janus {
 
+// From this many bytes on, a row is likely to be appended to.
+inline constexpr std::size_t large_value = 1'024;
+
 struct StoreKey {
     std::string type; // stored type name
     std::string key;  // encoded key tuple
@@ -29,6 +32,7 @@ struct StoreRow {
     std::uint64_t write_id = 0;
     std::int64_t stored_at = 0; // milliseconds since 1970
     std::uint32_t revision = 0;
+    std::uint64_t checksum = 0; // as its last write gave it
 };
 
 enum class StoreStatus : std::uint8_t {
@@ -60,6 +64,8 @@ struct StoreWrite {
     std::int64_t stored_at = 0;
     std::uint32_t revision = 1;
     bool erase = false;
+    bool appends = false;       // to the bytes of a row that has state; it costs only what it adds
+    std::uint64_t checksum = 0; // of all bytes of the row afterwards; 0 is none
     std::string bytes;
 };
 
@@ -123,7 +129,9 @@ public:
 std::unique_ptr<Store> open_memory_store();
 // Opens or creates an SQLite file. Throws StoreError, and then has changed nothing.
 std::unique_ptr<Store> open_sqlite_store(std::string const& path);
-// "memory", a path, or empty for `$XDG_STATE_HOME/janus/<program>/store.db`.
+// Connects to a PostgreSQL server, and makes the tables if they are missing. Throws StoreError.
+std::unique_ptr<Store> open_postgresql_store(std::string const& url);
+// "memory", `postgresql://…`, a path, or empty for `$XDG_STATE_HOME/janus/<program>/store.db`.
 std::unique_ptr<Store> open_store(std::string const& where, std::string const& program);
 
 } // namespace janus

@@ -203,7 +203,13 @@ bool GrainActivation::is_loaded() const
 
 void GrainActivation::check_loaded()
 {
-    LoadResult const& result = now_->load->result;
+    LoadResult& result = now_->load->result;
+    if (result.status == StoreStatus::done && !now_->stored.load(result.row)) {
+        result.status = StoreStatus::unavailable;
+        result.fault = {"a stored state is damaged: it is not what was written. Restore the store "
+                        "from a backup.",
+                        true};
+    }
     if (result.status == StoreStatus::done) {
         now_->etag = result.row.etag;
         now_->epoch = result.row.epoch;
@@ -252,7 +258,6 @@ void GrainActivation::restore(Grain& grain)
     }
     now_->stored_at = Timestamp::from_milliseconds(row.stored_at);
     if (row.revision < type_.revision && migrate(grain, row)) {
-        row.bytes = {};
         return;
     }
     StateReader reader(std::string_view(row.bytes), type_.unknown);
@@ -266,7 +271,6 @@ void GrainActivation::restore(Grain& grain)
     }
     report_unknown(reader);
     now_->unknown = reader.take_unknown();
-    row.bytes = {};
 }
 
 // A renamed field looks like a lost one: its value is kept, but the program does not see it.
@@ -302,7 +306,7 @@ bool GrainActivation::migrate(Grain& grain, StoreRow const& row)
         revision = next == 0 ? revision + 1 : next;
         if (next != 0) {
             stepped = true;
-            old.overlay(encoded());
+            old.overlay(now_->encoded());
         }
     }
     return stepped;
@@ -311,12 +315,12 @@ bool GrainActivation::migrate(Grain& grain, StoreRow const& row)
 // The state after on_activate is the one to begin with: activation writes nothing.
 void GrainActivation::activated()
 {
-    now_->load.reset();
     now_->effects.release();
     now_->idle_since = now_milliseconds(cell_);
     if (type_.persist != Persist::never) {
-        now_->image = encoded();
+        now_->stored.begin(*now_, now_->load->result.row.bytes);
     }
+    now_->load.reset();
     tell(until_awake_);
 }
 
@@ -330,19 +334,6 @@ void GrainActivation::keep_session(std::shared_ptr<void const> fields)
 std::shared_ptr<void const> GrainActivation::session() const
 {
     return now_milliseconds(cell_) < session_ends_ ? session_ : nullptr;
-}
-
-std::string GrainActivation::encoded() const
-{
-    StateWriter writer(&now_->unknown);
-    now_->grain->encode(writer);
-    if (now_->reminders.len() > 0) {
-        writer.write_field(reminders_tag, now_->reminders);
-    }
-    if (writer.failed()) {
-        throw EscapedError(Error("StorageFailed", "the state nests too deep to be stored"));
-    }
-    return writer.take();
 }
 
 void GrainActivation::request_activation()
@@ -416,7 +407,7 @@ void GrainActivation::reload()
     if (type_.persist == Persist::never) {
         return;
     }
-    StateReader reader{std::string_view(now_->image)};
+    StateReader reader{std::string_view(now_->stored.rewind())};
     now_->reminders = {};
     reader.read_field(reminders_tag, now_->reminders);
     now_->grain->decode(reader);

@@ -6,6 +6,7 @@
 #include <janus/error.hpp>
 #include <janus/mailbox.hpp>
 
+#include "actor/extras.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/turn.hpp"
 #include "grain/grain_host.hpp"
@@ -21,7 +22,7 @@ GrainActivation::Step GrainActivation::before_wait(Wait wait)
         case Wait::message:
             return settle_receive();
         case Wait::interleaved:
-            return settle_message() ? Step::go_on : Step::wait;
+            return settle_message(Moment::mid_turn) ? Step::go_on : Step::wait;
         case Wait::other:
             break;
         }
@@ -58,7 +59,6 @@ bool GrainActivation::commit_is_open()
     if (now_->commit->erases()) {
         now_->stored_at = none;
     }
-    now_->image = std::move(now_->candidate);
     now_->commit.reset();
     return false;
 }
@@ -68,16 +68,15 @@ void GrainActivation::leave_unchanged()
     now_->untouched = true;
 }
 
-bool GrainActivation::has_changed()
+bool GrainActivation::has_changed(Moment moment)
 {
     if (now_->untouched && !now_->reminders_changed) {
         return false;
     }
-    now_->candidate = encoded();
-    return now_->reminders_changed || now_->candidate != now_->image;
+    return now_->stored.has_changed(*now_, moment) || now_->reminders_changed;
 }
 
-void GrainActivation::start_commit()
+void GrainActivation::start_commit(Moment moment)
 {
     StoreWrite write;
     write.key = {std::string(type_.name), key_};
@@ -92,9 +91,10 @@ void GrainActivation::start_commit()
         now_->unknown = {};
         now_->grain->construct();
         now_->reminders = {};
-        now_->candidate = encoded();
+        now_->stored = {};
+        now_->stored.begin(*now_, {});
     } else {
-        write.bytes = now_->candidate;
+        now_->stored.write(*now_, moment, write);
     }
     now_->commit = std::make_shared<GrainCommit>(cell_);
     now_->commit->start(host_.store(), std::move(write), now_->effects);
@@ -105,8 +105,8 @@ void GrainActivation::save_now()
 {
     request_save();
     if (type_.persist != Persist::never && now_->save_wanted && !commit_is_open() &&
-        (now_->erase_wanted || has_changed())) {
-        start_commit();
+        (now_->erase_wanted || has_changed(Moment::mid_turn))) {
+        start_commit(Moment::mid_turn);
     }
 }
 
@@ -140,7 +140,7 @@ void GrainActivation::end_interleaved(bool untouched) noexcept
 }
 
 // The message is done: what it changed is stored before the next one begins.
-bool GrainActivation::settle_message()
+bool GrainActivation::settle_message(Moment moment)
 {
     for (;;) {
         if (commit_is_open()) {
@@ -153,10 +153,10 @@ bool GrainActivation::settle_message()
             break;
         }
         bool const due = store_is_due();
-        if (!now_->erase_wanted && !(due && has_changed())) {
+        if (!now_->erase_wanted && !(due && has_changed(moment))) {
             break;
         }
-        start_commit();
+        start_commit(moment);
     }
     now_->untouched = false;
     now_->save_wanted = false;
@@ -164,9 +164,18 @@ bool GrainActivation::settle_message()
     return true;
 }
 
+// A handler may have a `receive` of its own, and tasks that share the state may outlive it.
+Moment GrainActivation::moment_in_receive() const
+{
+    Extras const& extras = *cell_.extras;
+    bool const is_alone = cell_.next == cell_.root && extras.interrupted.empty() &&
+                          extras.scopes == nullptr && !(extras.loose_tasks && extras.strand);
+    return is_alone ? Moment::at_rest : Moment::mid_turn;
+}
+
 GrainActivation::Step GrainActivation::settle_receive()
 {
-    if (!settle_message()) {
+    if (!settle_message(moment_in_receive())) {
         return Step::wait;
     }
     return ring() ? Step::go_on : step_for_idleness();
@@ -192,10 +201,10 @@ GrainActivation::Step GrainActivation::settle_other()
             return Step::go_on;
         }
         bool const erases = now_->erase_wanted && now_->save_wanted;
-        if (!erases && !(point && has_changed())) {
+        if (!erases && !(point && has_changed(Moment::mid_turn))) {
             break;
         }
-        start_commit();
+        start_commit(Moment::mid_turn);
     }
     now_->save_wanted = false;
     now_->effects.release();

@@ -17,6 +17,7 @@
 #include <janus/store.hpp>
 
 #include "grain/grain_commit.hpp"
+#include "grain/stored_state.hpp"
 #include "message/effect_buffer.hpp"
 
 namespace janus::detail {
@@ -42,13 +43,16 @@ struct GrainActivation::Alarm {
     Reminders kept;             // of a grain without a store, while it sleeps
 };
 
-struct GrainActivation::Incarnation : Pooled {
+struct GrainActivation::Incarnation final : Pooled, LiveState {
+    std::string encoded() override;
+    void show(StateParts& parts) override;
+    UnknownFields& unknown_fields() override { return unknown; }
+
     Grain* grain = nullptr;
     EffectBuffer effects; // of the turn under way
     std::shared_ptr<GrainLoad> load;
     std::shared_ptr<GrainCommit> commit;
-    std::string image;     // the state as it is stored, or was at the start
-    std::string candidate; // the state that `commit` stores
+    StoredState stored;
     UnknownFields unknown;
     Reminders reminders;
     std::int64_t rung_for = 0; // the reminder, as it was due, that woke the grain up; 0 for none

@@ -64,7 +64,8 @@ void describe(CLI::App& app, Options& options)
         })
         ->type_name("COUNT")
         ->envname("JANUS_WORKERS");
-    app.add_option("--store", options.store, "where grains live: a file, or 'memory'")
+    app.add_option("--store", options.store,
+                   "where grains live: a file, postgresql://..., or 'memory'")
         ->type_name("PATH")
         ->envname("JANUS_STORE");
     app.add_option_function<std::string>(

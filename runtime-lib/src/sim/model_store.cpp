@@ -1,5 +1,7 @@
 #include "sim/model_store.hpp"
 
+#include "store/memory_row.hpp"
+
 namespace janus::detail {
 
 class ModelStore::View final : public Store {
@@ -42,17 +44,8 @@ LoadResult ModelStore::load(StoreKey const& key, std::uint64_t node)
 CommitResult ModelStore::commit(StoreWrite write, std::uint64_t node)
 {
     Row& row = rows_[{write.key.type, write.key.key}];
-    StoreRow& stored = row.stored;
-    if (row.owner != node || stored.etag != write.expect_etag || stored.epoch != write.epoch) {
-        return {StoreStatus::conflict, stored.etag};
-    }
-    stored.has_state = !write.erase;
-    stored.bytes = write.erase ? std::string() : std::move(write.bytes);
-    ++stored.etag;
-    stored.write_id = write.write_id;
-    stored.stored_at = write.stored_at;
-    stored.revision = write.revision;
-    return {StoreStatus::done, stored.etag};
+    return row.owner == node ? commit_to(row.stored, write)
+                             : CommitResult{StoreStatus::conflict, row.stored.etag};
 }
 
 } // namespace janus::detail

@@ -4,6 +4,7 @@
 #include <janus/store.hpp>
 
 #include "seams/lock.hpp"
+#include "store/memory_row.hpp"
 
 namespace janus {
 
@@ -32,7 +33,9 @@ public:
         CommitResult result;
         {
             detail::LockGuard const guard(lock_);
-            result = apply(std::move(write));
+            StoreRow& row = rows_[{write.key.type, write.key.key}];
+            row.epoch = 1; // it never has another owner
+            result = detail::commit_to(row, write);
         }
         done(result);
     }
@@ -44,22 +47,6 @@ public:
     StoreTraits traits() const override { return {false, false, std::size_t{1} << 30, 1}; }
 
 private:
-    CommitResult apply(StoreWrite write)
-    {
-        StoreRow& row = rows_[{std::move(write.key.type), std::move(write.key.key)}];
-        if (row.etag != write.expect_etag || row.epoch > write.epoch) {
-            return {StoreStatus::conflict, row.etag};
-        }
-        row.has_state = !write.erase;
-        row.bytes = write.erase ? std::string() : std::move(write.bytes);
-        ++row.etag;
-        row.epoch = write.epoch;
-        row.write_id = write.write_id;
-        row.stored_at = write.stored_at;
-        row.revision = write.revision;
-        return {StoreStatus::done, row.etag};
-    }
-
     detail::Lock lock_;
     std::map<std::pair<std::string, std::string>, StoreRow> rows_;
 };

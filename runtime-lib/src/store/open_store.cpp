@@ -54,6 +54,9 @@ std::unique_ptr<Store> open_store(std::string const& where, std::string const& p
     if (where == "memory") {
         return open_memory_store();
     }
+    if (where.starts_with("postgresql://") || where.starts_with("postgres://")) {
+        return open_postgresql_store(where);
+    }
     return open_sqlite_store(where.empty() ? default_path(program) : where);
 }
 

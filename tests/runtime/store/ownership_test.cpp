@@ -2,10 +2,9 @@
 
 #include <vector>
 
+#include "providers.hpp"
 #include "store_calls.hpp"
-#include "temporary_folder.hpp"
 
-using janus::open_sqlite_store;
 using janus::StoreKey;
 using janus::StoreStatus;
 using janus::StoreWrite;
@@ -19,11 +18,12 @@ StoreKey const never_stored{"t", "k"};
 
 } // namespace
 
-TEST_CASE("who reads what nobody has stored owns it", "[store][sqlite]")
+TEMPLATE_TEST_CASE("who reads what nobody has stored owns it", "[store]", SqliteProvider,
+                   PostgresqlServer)
 {
-    TemporaryFolder const folder;
-    auto first = open_sqlite_store(folder.file("store.db"));
-    auto const second = open_sqlite_store(folder.file("store.db"));
+    TestType provider;
+    auto first = provider.open();
+    auto const second = provider.open();
     CHECK(load(*first, never_stored).status == StoreStatus::done);
     CHECK(load(*first, never_stored).status == StoreStatus::done);
     CHECK(load(*second, never_stored).status == StoreStatus::elsewhere);
@@ -38,11 +38,12 @@ TEST_CASE("who reads what nobody has stored owns it", "[store][sqlite]")
     CHECK(load(*second, never_stored).row.bytes == "a");
 }
 
-TEST_CASE("what was never stored is given back, what was is kept", "[store][sqlite]")
+TEMPLATE_TEST_CASE("what was never stored is given back, what was is kept", "[store]",
+                   SqliteProvider, PostgresqlServer)
 {
-    TemporaryFolder const folder;
-    auto const first = open_sqlite_store(folder.file("store.db"));
-    auto const second = open_sqlite_store(folder.file("store.db"));
+    TestType provider;
+    auto const first = provider.open();
+    auto const second = provider.open();
     load(*first, never_stored);
     second->release(never_stored); // not its own
     CHECK(load(*second, never_stored).status == StoreStatus::elsewhere);
@@ -56,11 +57,11 @@ TEST_CASE("what was never stored is given back, what was is kept", "[store][sqli
     CHECK(load(*first, never_stored).status == StoreStatus::elsewhere);
 }
 
-TEST_CASE("an erased row keeps its owner", "[store][sqlite]")
+TEMPLATE_TEST_CASE("an erased row keeps its owner", "[store]", SqliteProvider, PostgresqlServer)
 {
-    TemporaryFolder const folder;
-    auto const first = open_sqlite_store(folder.file("store.db"));
-    auto const second = open_sqlite_store(folder.file("store.db"));
+    TestType provider;
+    auto const first = provider.open();
+    auto const second = provider.open();
     load(*first, never_stored);
     commit(*first, write_of(never_stored, 0, 1, "a"));
     StoreWrite erase = write_of(never_stored, 1, 1, "");
@@ -69,12 +70,13 @@ TEST_CASE("an erased row keeps its owner", "[store][sqlite]")
     CHECK(load(*second, never_stored).status == StoreStatus::elsewhere);
 }
 
-TEST_CASE("of many processes that start a grain at once one gets it", "[store][sqlite]")
+TEMPLATE_TEST_CASE("of many processes that start a grain at once one gets it", "[store]",
+                   SqliteProvider, PostgresqlServer)
 {
-    TemporaryFolder const folder;
+    TestType provider;
     std::vector<std::unique_ptr<janus::Store>> stores;
     for (int i = 0; i < 4; ++i) {
-        stores.push_back(open_sqlite_store(folder.file("store.db")));
+        stores.push_back(provider.open());
     }
     for (int round = 0; round < 20; ++round) {
         StoreKey const key{"t", std::to_string(round)};

@@ -9,6 +9,7 @@
 
 #include <janus/store.hpp>
 
+#include "store_calls.hpp"
 #include "temporary_folder.hpp"
 
 namespace {
@@ -139,4 +140,17 @@ TEST_CASE("an empty file becomes a store", "[store][sqlite]")
     TemporaryFolder const folder;
     write_file(folder.file("store.db"), "");
     CHECK(refusal(folder.file("store.db")).empty());
+}
+
+TEST_CASE("a store of format 1 is carried over when no older program uses it", "[store][sqlite]")
+{
+    TemporaryFolder const folder;
+    std::string const path = folder.file("store.db");
+    auto older = janus::open_sqlite_store(path);
+    run_sql(path, "DROP TABLE pieces; ALTER TABLE grains DROP checksum; PRAGMA user_version=1;"
+                  "INSERT INTO grains VALUES ('t', x'6b', 4, 1, 1, 0, 1, 0, zeroblob(5000))");
+    CHECK(says(refusal(path), "uses it with an older Janus"));
+    older.reset();
+    janus::StoreRow const row = store_calls::load(*janus::open_sqlite_store(path), {"t", "k"}).row;
+    CHECK((row.etag == 4 && row.bytes.size() == 5'000 && row.checksum == 0));
 }

@@ -1,3 +1,5 @@
+// The conformance suite: what every engine must do, and the simulator's model of one.
+
 #include <catch2/catch.hpp>
 
 #include <future>
@@ -6,8 +8,8 @@
 
 #include <unistd.h>
 
+#include "providers.hpp"
 #include "store_calls.hpp"
-#include "temporary_folder.hpp"
 
 using janus::CommitResult;
 using janus::LoadResult;
@@ -20,20 +22,8 @@ using store_calls::load;
 using store_calls::wait_for;
 using store_calls::write_of;
 
-namespace {
-
-struct MemoryProvider {
-    std::unique_ptr<Store> open() { return janus::open_memory_store(); }
-};
-
-struct SqliteProvider {
-    TemporaryFolder folder;
-    std::unique_ptr<Store> open() { return janus::open_store(folder.file("store.db"), "test"); }
-};
-
-} // namespace
-
-TEMPLATE_TEST_CASE("a store keeps what was committed", "[store]", MemoryProvider, SqliteProvider)
+TEMPLATE_TEST_CASE("a store keeps what was committed", "[store]", MemoryProvider, ModelProvider,
+                   SqliteProvider, PostgresqlServer)
 {
     TestType provider;
     auto const store = provider.open();
@@ -58,7 +48,7 @@ TEMPLATE_TEST_CASE("a store keeps what was committed", "[store]", MemoryProvider
 }
 
 TEMPLATE_TEST_CASE("a store refuses a write on anything but the last state", "[store]",
-                   MemoryProvider, SqliteProvider)
+                   MemoryProvider, ModelProvider, SqliteProvider, PostgresqlServer)
 {
     TestType provider;
     auto const store = provider.open();
@@ -68,13 +58,14 @@ TEMPLATE_TEST_CASE("a store refuses a write on anything but the last state", "[s
     CHECK(commit(*store, write_of(key, 0, epoch, "a")).status == StoreStatus::done);
     CHECK(commit(*store, write_of(key, 0, epoch, "b")).status == StoreStatus::conflict);
     CHECK(commit(*store, write_of(key, 2, epoch, "b")).status == StoreStatus::conflict);
-    CHECK(commit(*store, write_of(key, 1, epoch + 5, "c")).status == StoreStatus::done);
-    CHECK(commit(*store, write_of(key, 2, epoch, "d")).status == StoreStatus::conflict);
+    CHECK(commit(*store, write_of(key, 1, epoch + 5, "c")).status == StoreStatus::conflict);
+    CHECK(commit(*store, write_of(key, 1, epoch, "c")).status == StoreStatus::done);
+    CHECK(commit(*store, write_of(key, 2, epoch - 1, "d")).status == StoreStatus::conflict);
     CHECK(load(*store, key).row.bytes == "c");
 }
 
 TEMPLATE_TEST_CASE("an erased row has no state, but its etag goes on", "[store]", MemoryProvider,
-                   SqliteProvider)
+                   ModelProvider, SqliteProvider, PostgresqlServer)
 {
     TestType provider;
     auto const store = provider.open();
@@ -92,7 +83,8 @@ TEMPLATE_TEST_CASE("an erased row has no state, but its etag goes on", "[store]"
     CHECK(load(*store, key).row.has_state);
 }
 
-TEMPLATE_TEST_CASE("many writes at once all arrive", "[store]", MemoryProvider, SqliteProvider)
+TEMPLATE_TEST_CASE("many writes at once all arrive", "[store]", MemoryProvider, ModelProvider,
+                   SqliteProvider, PostgresqlServer)
 {
     TestType provider;
     auto const store = provider.open();
@@ -110,9 +102,10 @@ TEMPLATE_TEST_CASE("many writes at once all arrive", "[store]", MemoryProvider, 
     CHECK(load(*store, {"t", "999"}).row.bytes == "999");
 }
 
-TEST_CASE("an SQLite store is there after reopening, with a higher epoch", "[store][sqlite]")
+TEMPLATE_TEST_CASE("a store is there after reopening, with a higher epoch", "[store]",
+                   SqliteProvider, PostgresqlServer)
 {
-    SqliteProvider provider;
+    TestType provider;
     StoreKey const key{"t", "k"};
     std::uint64_t first_epoch = 0;
     {
@@ -127,10 +120,10 @@ TEST_CASE("an SQLite store is there after reopening, with a higher epoch", "[sto
     CHECK(load(*store, key).row.epoch == loaded.row.epoch);
 }
 
-TEST_CASE("a row of a living process is elsewhere, of a dead one it changes hands",
-          "[store][sqlite]")
+TEMPLATE_TEST_CASE("a row of a living process is elsewhere, of a dead one it changes hands",
+                   "[store]", SqliteProvider, PostgresqlServer)
 {
-    SqliteProvider provider;
+    TestType provider;
     StoreKey const key{"t", "k"};
     auto first = provider.open();
     std::uint64_t const epoch = load(*first, key).row.epoch;
@@ -147,4 +140,50 @@ TEST_CASE("a row of a living process is elsewhere, of a dead one it changes hand
     CHECK(claimed.row.epoch == epoch + 1);
     CHECK(commit(*second, write_of(key, 1, epoch, "stale")).status == StoreStatus::conflict);
     CHECK(commit(*second, write_of(key, 1, epoch + 1, "new")).status == StoreStatus::done);
+}
+
+TEMPLATE_TEST_CASE("a value of any size can be appended to and replaced", "[store]", MemoryProvider,
+                   ModelProvider, SqliteProvider, PostgresqlServer)
+{
+    TestType provider;
+    auto const store = provider.open();
+    StoreKey const key{"t", "k"};
+    std::uint64_t const epoch = load(*store, key).row.epoch;
+    std::uint64_t etag = 0;
+    for (std::size_t const size : {5'000U, 0U, 1'023U, 1'024U, 8'000'000U, 1U}) {
+        std::string value(size, '\0');
+        REQUIRE(commit(*store, write_of(key, etag++, epoch, value)).status == StoreStatus::done);
+        for (std::string const more : {"b", "a"}) {
+            StoreWrite write = write_of(key, etag++, epoch, more);
+            write.appends = true;
+            write.checksum = etag;
+            REQUIRE(commit(*store, write).status == StoreStatus::done);
+            REQUIRE(commit(*store, write).status == StoreStatus::conflict);
+            value += more;
+        }
+        // What is refused removes nothing either.
+        REQUIRE(commit(*store, write_of(key, 1, epoch, "")).status == StoreStatus::conflict);
+        janus::StoreRow const row = load(*store, key).row;
+        CHECK((row.bytes == value));
+        CHECK(row.checksum == etag);
+    }
+}
+
+TEMPLATE_TEST_CASE("of many writes on one state one wins", "[store]", MemoryProvider, ModelProvider,
+                   SqliteProvider, PostgresqlServer)
+{
+    TestType provider;
+    std::vector<std::uint64_t> winners;
+    auto const store = provider.open();
+    load(*store, {"t", "k"});
+    for (std::uint64_t i = 0; i < 300; ++i) {
+        store->commit(write_of({"t", "k"}, i / 100, 1, std::to_string(i)),
+                      [&, i](CommitResult result) {
+                          if (result.status == StoreStatus::done) {
+                              winners.push_back(i);
+                          }
+                      });
+    }
+    CHECK(load(*store, {"t", "k"}).row.bytes == "200");
+    CHECK(winners == std::vector<std::uint64_t>{0, 100, 200});
 }

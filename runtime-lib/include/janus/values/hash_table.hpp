@@ -11,13 +11,15 @@
 
 #include <janus/option.hpp>
 #include <janus/values/hash.hpp>
+#include <janus/values/journal.hpp>
 
 namespace janus::detail {
 
 template <class Entry, class KeyOf> class HashTable {
 public:
     struct Slot {
-        std::uint64_t hash;
+        std::uint32_t hash;
+        std::uint32_t number; // for the journal: ascending while there is one
         Option<Entry> entry;
     };
 
@@ -26,25 +28,32 @@ public:
 
     template <class Key> Entry const* find(Key const& key) const
     {
-        std::size_t const at = position(key, hash_of(key));
+        std::size_t const at = position(key, static_cast<std::uint32_t>(hash_of(key)));
         return at == missing ? nullptr : &*slots_[at].entry;
     }
-    template <class Key> Entry* find(Key const& key)
+    // There is such an entry, and it may be changed.
+    template <class Key> Entry& change(Key const& key)
     {
-        return const_cast<Entry*>(std::as_const(*this).find(key));
+        Slot& slot = slots_[position(key, static_cast<std::uint32_t>(hash_of(key)))];
+        journal_.note(slot.number);
+        return *slot.entry;
     }
 
     // The entry with that key and whether it is new, in which case `make()` built it.
     template <class Key, class Make> std::pair<Entry*, bool> insert(Key const& key, Make make)
     {
-        std::uint64_t const hash = hash_of(key);
+        auto const hash = static_cast<std::uint32_t>(hash_of(key));
         if (std::size_t const at = position(key, hash); at != missing) {
+            if constexpr (!std::is_same_v<Key, Entry>) { // a set has nothing to change
+                journal_.note(slots_[at].number);
+            }
             return {&*slots_[at].entry, false};
         }
         if ((slots_.size() + 1) * 4 > index_.size() * 3) {
             rebuild();
         }
-        slots_.push_back(Slot{hash, Option<Entry>(make())});
+        slots_.push_back(Slot{hash, next_number_, Option<Entry>(make())});
+        journal_.note(next_number_++);
         place(hash, slots_.size() - 1);
         ++size_;
         return {&*slots_.back().entry, true};
@@ -52,12 +61,13 @@ public:
 
     template <class Key> Option<Entry> remove(Key const& key)
     {
-        std::size_t const at = position(key, hash_of(key));
+        std::size_t const at = position(key, static_cast<std::uint32_t>(hash_of(key)));
         if (at == missing) {
             return none;
         }
         Option<Entry> taken = std::move(slots_[at].entry);
         slots_[at].entry.reset();
+        journal_.note(slots_[at].number);
         --size_;
         if (size_ == 0) {
             *this = HashTable();
@@ -66,11 +76,13 @@ public:
     }
 
 private:
+    friend JournalAccess;
+
     static constexpr std::size_t missing = static_cast<std::size_t>(-1);
     static constexpr std::uint32_t unused = 0xFFFFFFFF;
 
     // A hole stays in the index until the next rebuild: probing walks over it.
-    template <class Key> std::size_t position(Key const& key, std::uint64_t hash) const
+    template <class Key> std::size_t position(Key const& key, std::uint32_t hash) const
     {
         if (index_.empty()) {
             return missing;
@@ -87,7 +99,7 @@ private:
             }
         }
     }
-    void place(std::uint64_t hash, std::size_t slot)
+    void place(std::uint32_t hash, std::size_t slot)
     {
         std::size_t const mask = index_.size() - 1;
         std::size_t at = hash & mask;
@@ -127,6 +139,8 @@ private:
     std::vector<Slot> slots_;
     std::vector<std::uint32_t> index_;
     std::size_t size_ = 0;
+    std::uint32_t next_number_ = 0;
+    Journal journal_;
 };
 
 // Walks the entries of a table, over the holes.

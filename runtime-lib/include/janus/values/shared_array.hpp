@@ -13,7 +13,30 @@
 #include <stdexcept>
 #include <utility>
 
+#include <janus/values/journal.hpp>
+
 namespace janus::detail {
+
+struct ArrayHeader {
+    // Set in `count` while there is a journal. The array then looks shared, so each change takes
+    // the slow way, and other arrays pay nothing for journals.
+    static constexpr std::size_t journaled = ~(~std::size_t{0} >> 1);
+
+    std::atomic<std::size_t> count{1}; // arrays and views
+    std::atomic<std::size_t> views{0};
+    std::size_t left = 0; // elements that outlive their array for the sake of views
+    Journal journal;
+
+    // True for the last one.
+    bool release() noexcept
+    {
+        return (count.fetch_sub(1, std::memory_order_acq_rel) & ~journaled) == 1;
+    }
+    // A copy if the array is shared.
+    Journal take_journal();
+    // To an array that is not.
+    void give_journal(Journal given) noexcept;
+};
 
 template <class T> class SharedArray {
 public:
@@ -50,7 +73,7 @@ public:
         if (header()->views.load(std::memory_order_relaxed) != 0) [[unlikely]] {
             header()->left = size_;
         }
-        if (header()->count.fetch_sub(1, std::memory_order_acq_rel) == 1) {
+        if (header()->release()) {
             std::destroy_n(data_, size_);
             deallocate(data_);
         }
@@ -60,23 +83,30 @@ public:
     std::size_t size() const noexcept { return size_; }
     std::size_t capacity() const noexcept { return capacity_; }
 
-    // Nobody else sees the elements afterwards, and `room` of them fit.
+    // Nobody else sees the elements afterwards, and `room` of them fit. All may be changed.
     void own(std::size_t room)
     {
-        if (!data_ ? room != 0
-                   : room > capacity_ || header()->count.load(std::memory_order_acquire) != 1)
-            [[unlikely]] {
-            move_to(room <= capacity_ ? (room < size_ ? size_ : room) : grown(room));
+        if (must_move(room)) [[unlikely]] {
+            make_own(room);
         }
     }
     void own() { own(size_); }
-    // Enough to write into an element that there is: views may go on seeing it.
-    void own_elements()
+    // The same for who changes, adds or removes only the element at this position.
+    void own_for(std::size_t at, std::size_t room)
     {
-        if (header()->count.load(std::memory_order_acquire) != 1 && !only_viewed()) [[unlikely]] {
-            own();
+        if (must_move(room)) [[unlikely]] {
+            own_and_note(at, room);
         }
     }
+    // Enough to write into an element that there is: views may go on seeing it.
+    void own_element(std::size_t at)
+    {
+        if (header()->count.load(std::memory_order_acquire) != 1 && !only_viewed()) [[unlikely]] {
+            own_and_note(at, size_);
+        }
+    }
+    // After `own_for(0, …)`: the first element has gone, and the others have moved up.
+    void shift() noexcept { header()->journal.shift(1); }
     // No other array has these elements.
     bool only_viewed() const noexcept
     {
@@ -95,7 +125,7 @@ public:
             return *made;
         }
         T element(std::forward<Arguments>(arguments)...);
-        own(size_ + 1);
+        own_for(size_, size_ + 1);
         T* const made = std::construct_at(data_ + size_, std::move(element));
         ++size_;
         return *made;
@@ -123,11 +153,9 @@ public:
 private:
     template <class> friend class ArrayView;
 
-    struct Header {
-        std::atomic<std::size_t> count{1}; // arrays and views
-        std::atomic<std::size_t> views{0};
-        std::size_t left = 0; // elements that outlive their array for the sake of views
-    };
+    friend JournalAccess;
+    using Header = ArrayHeader;
+
     static constexpr std::size_t alignment = alignof(T) > alignof(std::max_align_t)
                                                  ? alignof(T)
                                                  : alignof(std::max_align_t);
@@ -136,6 +164,28 @@ private:
     Header* header() const noexcept
     {
         return reinterpret_cast<Header*>(reinterpret_cast<char*>(data_) - offset);
+    }
+    bool must_move(std::size_t room) const noexcept
+    {
+        return !data_ ? room != 0
+                      : room > capacity_ || header()->count.load(std::memory_order_acquire) != 1;
+    }
+    // Gives the journal that the elements had.
+    Journal make_own(std::size_t room)
+    {
+        Journal journal =
+            data_ && header()->journal.is_open() ? header()->take_journal() : Journal();
+        if (must_move(room)) {
+            move_to(room <= capacity_ ? (room < size_ ? size_ : room) : grown(room));
+        }
+        return journal;
+    }
+    void own_and_note(std::size_t at, std::size_t room)
+    {
+        if (Journal journal = make_own(room); journal.is_open()) {
+            journal.note(at);
+            header()->give_journal(std::move(journal));
+        }
     }
     std::size_t grown(std::size_t room) const noexcept
     {
@@ -156,7 +206,9 @@ private:
     }
     static void deallocate(T* data) noexcept
     {
-        ::operator delete (reinterpret_cast<char*>(data) - offset, std::align_val_t{alignment});
+        auto* const header = reinterpret_cast<Header*>(reinterpret_cast<char*>(data) - offset);
+        header->~Header();
+        ::operator delete (header, std::align_val_t{alignment});
     }
     void copy_from(T const* source)
     {
@@ -207,7 +259,7 @@ public:
             return;
         }
         header()->views.fetch_sub(1, std::memory_order_relaxed);
-        if (header()->count.fetch_sub(1, std::memory_order_acq_rel) == 1) {
+        if (header()->release()) {
             std::destroy_n(data_, header()->left);
             SharedArray<T>::deallocate(data_);
         }

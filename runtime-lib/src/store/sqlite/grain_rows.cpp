@@ -14,21 +14,27 @@ SqliteStatement& bind_key(SqliteStatement& statement, StoreKey const& key)
 
 GrainRows::GrainRows(StoreFile& file)
     : file_(file),
-      select_(file.connection(),
-              "SELECT etag, epoch, owner, write_id, revision, stored_at, bytes FROM grains"
-              " WHERE type = ? AND key = ?"),
+      select_(
+          file.connection(),
+          "SELECT etag, epoch, owner, write_id, revision, stored_at, bytes, checksum FROM grains"
+          " WHERE type = ? AND key = ?"),
       take_over_(file.connection(),
                  "UPDATE grains SET owner = ?3, epoch = ?4 WHERE type = ?1 AND key = ?2"),
       insert_(file.connection(),
               "INSERT INTO grains (type, key, etag, epoch, owner, write_id, revision, stored_at,"
-              " bytes) VALUES (?1, ?2, 1, ?3, ?4, ?5, ?6, ?7, ?8) ON CONFLICT DO NOTHING"),
+              " bytes, checksum) VALUES (?1, ?2, 1, ?3, ?4, ?5, ?6, ?7, ?8, ?10) ON CONFLICT DO "
+              "NOTHING"),
       update_(file.connection(),
-              "UPDATE grains SET etag = etag + 1, epoch = ?3, write_id = ?5, revision = ?6,"
-              " stored_at = ?7, bytes = ?8"
-              " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?9 AND epoch <= ?3"),
+              "UPDATE grains SET etag = etag + 1, write_id = ?5, revision = ?6,"
+              " stored_at = ?7, bytes = iif(?11, bytes, ?8), checksum = ?10"
+              " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?9 AND epoch = ?3"),
       claimant_(file.connection(), "SELECT owner FROM claims WHERE type = ?1 AND key = ?2"),
       claim_(file.connection(), "REPLACE INTO claims (type, key, owner) VALUES (?1, ?2, ?3)"),
-      release_(file.connection(), "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3")
+      release_(file.connection(), "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3"),
+      pieces_(file.connection(),
+              "SELECT bytes FROM pieces WHERE type = ?1 AND key = ?2 ORDER BY etag"),
+      add_piece_(file.connection(), "INSERT INTO pieces VALUES (?1, ?2, ?3, ?4)"),
+      drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2")
 {}
 
 LoadResult GrainRows::load(StoreKey const& key)
@@ -60,17 +66,28 @@ LoadResult GrainRows::load(StoreKey const& key)
 CommitResult GrainRows::write(StoreWrite const& write)
 {
     bool const first = write.expect_etag == 0;
+    bool const is_piece = write.appends || (!write.erase && write.bytes.size() >= large_value);
     // The row takes the place of the claim.
     bool written = !first || release(write.key);
     if (written) {
         SqliteStatement& statement = bind_key(first ? insert_ : update_, write.key);
         statement.bind(3, write.epoch).bind(4, file_.own_number()).bind(5, write.write_id);
         statement.bind(6, std::uint64_t{write.revision}).bind(7, write.stored_at);
-        write.erase ? statement.bind_null(8) : statement.bind_blob(8, write.bytes);
+        write.erase ? statement.bind_null(8)
+                    : statement.bind_blob(8, is_piece ? std::string_view() : write.bytes);
+        statement.bind(10, write.checksum);
         if (!first) {
-            statement.bind(9, write.expect_etag);
+            statement.bind(9, write.expect_etag).bind(11, std::int64_t{write.appends});
         }
         written = run(statement);
+    }
+    if (written && !first && !write.appends) {
+        run(bind_key(drop_pieces_, write.key));
+    }
+    if (written && is_piece) {
+        run(bind_key(add_piece_, write.key)
+                .bind(3, write.expect_etag + 1)
+                .bind_blob(4, write.bytes));
     }
     return {written ? StoreStatus::done : StoreStatus::conflict,
             write.expect_etag + (written ? 1 : 0)};
@@ -94,7 +111,12 @@ bool GrainRows::read(StoreKey const& key, StoreRow& row, std::int64_t& owner)
     row.stored_at = select_.number(5);
     row.has_state = !select_.is_null(6);
     row.bytes = select_.bytes(6);
+    row.checksum = static_cast<std::uint64_t>(select_.number(7));
     select_.reset();
+    for (bind_key(pieces_, key); pieces_.step();) {
+        row.bytes = row.bytes.empty() ? pieces_.bytes(0) : std::move(row.bytes) + pieces_.bytes(0);
+    }
+    pieces_.reset();
     return true;
 }
 
@@ -116,7 +138,8 @@ bool GrainRows::run(SqliteStatement& statement)
 void GrainRows::reset() noexcept
 {
     for (SqliteStatement* const statement :
-         {&select_, &take_over_, &insert_, &update_, &claimant_, &claim_, &release_}) {
+         {&select_, &take_over_, &insert_, &update_, &claimant_, &claim_, &release_, &pieces_,
+          &add_piece_, &drop_pieces_}) {
         statement->reset();
     }
 }

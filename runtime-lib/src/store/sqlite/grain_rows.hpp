@@ -1,7 +1,9 @@
 #pragma once
 // GrainRows: what the store does with one grain, within the transaction of its caller. A grain that
 // was stored has a row, which names its owner; one that was not has a claim while it is awake.
-// Claims have a small table of their own: a lookup leaves the large one as it is.
+// Claims have a small table of their own: a lookup leaves the large one as it is. The bytes of a
+// state are those in its row and then its pieces: SQLite writes a row anew whenever a column
+// changes, so a large value and what is appended to it lie apart.
 
 #include <cstdint>
 
@@ -38,6 +40,9 @@ private:
     SqliteStatement claimant_;
     SqliteStatement claim_;
     SqliteStatement release_;
+    SqliteStatement pieces_;
+    SqliteStatement add_piece_;
+    SqliteStatement drop_pieces_;
 };
 
 } // namespace janus::detail

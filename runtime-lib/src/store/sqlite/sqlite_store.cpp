@@ -13,85 +13,18 @@
 namespace janus::detail {
 
 SqliteStore::SqliteStore(std::string const& path)
-    : path_(path), file_(path), rows_(file_), thread_([this] { return run_once(); })
-{}
-
-StoreTraits SqliteStore::traits() const
+    : BatchingStore(path, std::size_t{512} << 20), file_(path), rows_(file_)
 {
-    return {true, true, std::size_t{512} << 20, max_batch};
-}
-
-void SqliteStore::load(StoreKey key, Loaded done)
-{
-    Request request;
-    request.write.key = std::move(key);
-    request.loaded = std::move(done);
-    enqueue(std::move(request));
-}
-
-void SqliteStore::commit(StoreWrite write, Committed done)
-{
-    if (write.bytes.size() > traits().max_value) {
-        SqliteError const too_big(SQLITE_TOOBIG, "a state of more than 512 MiB");
-        return done({StoreStatus::unavailable, 0, {line_about(path_, too_big), true}});
-    }
-    Request request;
-    request.write = std::move(write);
-    request.committed = std::move(done);
-    enqueue(std::move(request));
-}
-
-void SqliteStore::release(StoreKey key)
-{
-    Request request;
-    request.write.key = std::move(key);
-    enqueue(std::move(request));
+    start();
 }
 
 std::vector<StoredType> SqliteStore::types(StoreUser const& user)
 {
     try {
-        return types_in(path_, file_, user);
+        return types_in(name(), file_, user);
     } catch (SqliteError const&) {
         return {}; // who needs the damaged part will hear of it
     }
-}
-
-void SqliteStore::enqueue(Request request)
-{
-    {
-        LockGuard const guard(lock_);
-        queue_.push_back(std::move(request));
-    }
-    thread_.notify();
-}
-
-SqliteStore::Batch SqliteStore::take()
-{
-    Batch batch;
-    LockGuard const guard(lock_);
-    while (!queue_.empty() && batch.size() < max_batch) {
-        batch.push_back(std::move(queue_.front()));
-        queue_.pop_front();
-    }
-    return batch;
-}
-
-bool SqliteStore::run_once()
-{
-    Batch batch = take();
-    if (batch.empty()) {
-        return false;
-    }
-    run(batch);
-    for (Request& request : batch) {
-        if (request.loaded) {
-            request.loaded(std::move(request.load_result));
-        } else if (request.committed) {
-            request.committed(std::move(request.commit_result));
-        }
-    }
-    return true;
 }
 
 // One transaction for all. Where a request fails, nothing of it stays; then those before it, the
@@ -122,7 +55,8 @@ void SqliteStore::run(Requests requests)
     bool const is_open = stage == Stage::commit && !file_.connection().in_transaction();
     roll_back();
     if (stage == Stage::begin || requests.size() == 1) {
-        return fail(requests, *error, stage == Stage::requests, is_open);
+        bool const of_row = stage == Stage::requests && error->code() != SQLITE_FULL;
+        return fail(requests, {line_about(name(), *error), of_row}, is_open);
     }
     if (stage == Stage::commit) {
         return run_each(requests, is_open);
@@ -162,11 +96,6 @@ void SqliteStore::run_one(Request& request)
         request.load_result = rows_.load(request.write.key);
     } else if (request.committed) {
         request.commit_result = rows_.write(request.write);
-        if (request.commit_result.status == StoreStatus::conflict) {
-            request.commit_result.fault = {
-                "store '" + path_ + "': somebody else has written a grain that is awake here.",
-                true};
-        }
     } else {
         rows_.release(request.write.key);
     }
@@ -177,16 +106,6 @@ void SqliteStore::roll_back()
     rows_.reset();
     if (file_.connection().in_transaction()) {
         file_.connection().try_run("ROLLBACK");
-    }
-}
-
-void SqliteStore::fail(Requests requests, SqliteError const& error, bool of_row, bool is_open)
-{
-    StoreFault fault{line_about(path_, error), of_row && error.code() != SQLITE_FULL};
-    for (Request& request : requests) {
-        request.load_result = LoadResult{StoreStatus::unavailable, {}, 0, fault};
-        request.commit_result =
-            CommitResult{is_open ? StoreStatus::unknown : StoreStatus::unavailable, 0, fault};
     }
 }
 

@@ -19,7 +19,7 @@ namespace janus::detail {
 namespace {
 
 constexpr std::int64_t application_id = 0x4A4E5553; // "JNUS"
-constexpr std::int64_t format_version = 1;
+constexpr std::int64_t format_version = 2;
 
 [[noreturn]] void refuse(std::string const& path, std::string const& why, std::string const& remedy)
 {
@@ -120,6 +120,9 @@ void StoreFile::prepare(std::string const& path)
             create_tables();
         }
         add_what_is_newer();
+        if (connection_.number("PRAGMA user_version") < 2) {
+            upgrade_to_pieces(path);
+        }
         connection_.run("COMMIT");
     } catch (...) {
         connection_.try_run("ROLLBACK");
@@ -149,7 +152,6 @@ void StoreFile::use_write_ahead_log()
 void StoreFile::create_tables()
 {
     connection_.run(("PRAGMA application_id=" + std::to_string(application_id)).c_str());
-    connection_.run(("PRAGMA user_version=" + std::to_string(format_version)).c_str());
     connection_.run("CREATE TABLE processes ("
                     " number INTEGER PRIMARY KEY AUTOINCREMENT,"
                     " process_id INTEGER NOT NULL)");
@@ -173,6 +175,25 @@ void StoreFile::add_what_is_newer()
         connection_.run("ALTER TABLE processes ADD COLUMN types TEXT");
         connection_.run("ALTER TABLE processes ADD COLUMN first INTEGER");
     }
+}
+
+// A program of format 1 would take a state whose bytes are in pieces for an empty one. It refuses
+// the store from its next start on, so only those that run now are in danger.
+void StoreFile::upgrade_to_pieces(std::string const& path)
+{
+    ProcessLock const others(path + ".processes");
+    SqliteStatement all(connection_, "SELECT number, process_id FROM processes");
+    while (all.step()) {
+        if (others.is_held(all.number(0))) {
+            refuse(path,
+                   "process " + std::to_string(all.number(1)) + " uses it with an older Janus",
+                   "It was not changed. Stop that process; the next start carries the store over.");
+        }
+    }
+    connection_.run("ALTER TABLE grains ADD COLUMN checksum INTEGER NOT NULL DEFAULT 0");
+    connection_.run("CREATE TABLE pieces (type TEXT NOT NULL, key BLOB NOT NULL,"
+                    " etag INTEGER NOT NULL, bytes BLOB NOT NULL, UNIQUE (type, key, etag))");
+    connection_.run("PRAGMA user_version=2");
 }
 
 // A process that sees the number also sees the lock. A number is taken again if the store was

@@ -26,6 +26,7 @@ private:
     void use_write_ahead_log();
     void create_tables();
     void add_what_is_newer();
+    void upgrade_to_pieces(std::string const& path);
     void take_number();
     void forget_claims_of_the_dead();
 

@@ -75,8 +75,10 @@ public:
     using is_loading = std::false_type;
 
     // `kept` outlives the writer; its fields are written back behind the known ones, and follow the
-    // elements of collections that have changed.
-    explicit StateWriter(UnknownFields* kept = nullptr) : kept_(kept) {}
+    // elements of collections that have changed. `depth`: how many values are around what it
+    // writes.
+    explicit StateWriter(UnknownFields* kept = nullptr, int depth = 0) : kept_(kept), depth_(depth)
+    {}
 
     template <class T> StateWriter& operator&(boost::serialization::nvp<T> const& field)
     {
@@ -114,6 +116,9 @@ public:
         bytes_[key] = static_cast<char>(static_cast<unsigned char>(bytes_[key]) | kind);
         kept_ = outer;
     }
+
+    // As it stands in a collection.
+    template <class T> void write_element(T const& element);
 
     // Marks by which the elements of a collection are found again, see UnknownFields.
     template <class T> static std::vector<ElementMark> marks_of(T const& collection);
@@ -247,15 +252,20 @@ template <class T> void StateWriter::write_sequence(T const& elements)
     std::size_t place = 0;
     for (Element const& element : elements) {
         kept_ = keeps ? &outer->elements[place++] : nullptr;
-        if constexpr (kind == Kind::mixed) {
-            std::size_t const at = bytes_.size();
-            bytes_ += '\0';
-            bytes_[at] = static_cast<char>(write_value(element));
-        } else {
-            (void)write_value(element);
-        }
+        write_element(element);
     }
     kept_ = outer;
+}
+
+template <class T> void StateWriter::write_element(T const& element)
+{
+    if constexpr (detail::static_kind<T>() == Kind::mixed) {
+        std::size_t const at = bytes_.size();
+        bytes_ += '\0';
+        bytes_[at] = static_cast<char>(write_value(element));
+    } else {
+        (void)write_value(element);
+    }
 }
 
 template <class T> void StateWriter::write_tuple(T const& tuple)

@@ -42,6 +42,8 @@ namespace detail {
 
 class Call;
 class GrainHost;
+class StateParts;
+enum class Moment : std::uint8_t;
 class GrainActivation;
 struct GrainLoad;
 
@@ -71,6 +73,7 @@ public:
     // Makes the object anew, with its initial state.
     virtual void construct() = 0;
     virtual void encode(StateWriter& writer) const = 0;
+    virtual void show(StateParts& parts) = 0;
     virtual void decode(StateReader& reader) = 0;
     virtual Behaviour on_reminder(String const& name, Timestamp at) = 0;
     // Takes over what still fits of the state of an older revision.
@@ -154,7 +157,8 @@ private:
 
     static void tell(Listeners& listeners);
     // False: it waits for a commit.
-    bool settle_message();
+    bool settle_message(Moment moment);
+    Moment moment_in_receive() const;
     Step settle_receive();
     Step settle_other();
     void refuse_waiting_messages();
@@ -164,15 +168,14 @@ private:
     [[noreturn]] void fail_with_store(AskError const& error, StoreFault const& fault);
     bool migrate(Grain& grain, StoreRow const& row);
     bool commit_is_open();
-    bool has_changed();
+    bool has_changed(Moment moment);
     bool store_is_due();
     std::int64_t due_by_now() const; // milliseconds since 1970, as reminders are
     bool ring();
     void set_alarm();
     void snooze();
-    void start_commit();
+    void start_commit(Moment moment);
     Step step_for_idleness();
-    std::string encoded() const;
 
     GrainHost& host_;
     GrainType const& type_;

@@ -12,6 +12,7 @@
 #include <janus/codec.hpp>
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/codec/old_state.hpp>
+#include <janus/detail/codec/state_parts.hpp>
 #include <janus/detail/grain/grain_activation.hpp>
 #include <janus/mailbox.hpp>
 #include <janus/values/text.hpp>
@@ -86,6 +87,12 @@ public:
     {
         if constexpr (is_durable<T>()) {
             writer.write_record(*actor_);
+        }
+    }
+    void show([[maybe_unused]] StateParts& parts) override
+    {
+        if constexpr (is_durable<T>() && Record<T>) {
+            actor_->serialize(parts, 0u);
         }
     }
     void decode([[maybe_unused]] StateReader& reader) override

@@ -1,0 +1,147 @@
+#pragma once
+// StateParts: an archive that takes a state apart into what can be stored on its own: its fields,
+// those of the structs among them, and the elements of the collections among these. One thread uses
+// it.
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+#include <janus/detail/codec/state_writer.hpp>
+#include <janus/values/journal.hpp>
+
+namespace janus::detail {
+
+struct JournalAccess {
+    // Null if the collection has no storage.
+    template <class C> static Journal const* journal(void const* place)
+    {
+        C const& all = *static_cast<C const*>(place);
+        if constexpr (ListShape<C>) {
+            return all.elements_.data() ? &all.elements_.header()->journal : nullptr;
+        } else if constexpr (DequeShape<C>) {
+            return all.elements_.get() ? &all.elements_.get()->journal : nullptr;
+        } else {
+            return all.table_.get() ? &all.table_.get()->journal_ : nullptr;
+        }
+    }
+
+    // Of a collection with a journal. False if no element has this offset from the first number.
+    template <class C>
+    static bool write(StateWriter& writer, void const* place, std::int64_t offset)
+    {
+        C const& all = *static_cast<C const*>(place);
+        if constexpr (ListShape<C> || DequeShape<C>) {
+            if (offset < 0 || offset >= all.len()) {
+                return false;
+            }
+            writer.write_element(all.begin()[offset]);
+        } else {
+            // A hole has the number of the entry behind it, or a smaller one.
+            auto const& slots = all.table_.get()->slots();
+            auto const* const behind =
+                std::partition_point(slots.data(), slots.data() + slots.size(),
+                                     [offset](auto const& slot) { return slot.number <= offset; });
+            if (behind == slots.data() || behind[-1].number != offset || !behind[-1].entry) {
+                return false;
+            }
+            writer.write_element(*behind[-1].entry);
+        }
+        return true;
+    }
+
+    // Gives the new baseline, or 0 for a collection that gets no journal. With `renumber` the
+    // elements count from 0 again. The elements move if they were shared.
+    template <class C> static std::uint64_t begin(void* place, bool renumber)
+    {
+        C& all = *static_cast<C*>(place);
+        auto const restart = [&](Journal& journal) {
+            if (renumber) {
+                journal.close();
+            }
+            return journal.begin(static_cast<std::size_t>(all.len()));
+        };
+        if (renumber && all.is_empty()) {
+            return 0;
+        }
+        if constexpr (ListShape<C>) {
+            if (all.elements_.header()->views.load(std::memory_order_relaxed) != 0) {
+                return 0;
+            }
+            Journal journal = all.elements_.make_own(all.elements_.size());
+            std::uint64_t const baseline = restart(journal);
+            all.elements_.header()->give_journal(std::move(journal));
+            return baseline;
+        } else if constexpr (DequeShape<C>) {
+            return restart(all.elements_.own().journal);
+        } else {
+            auto& table = all.table_.own();
+            if (renumber) {
+                table.next_number_ = 0;
+                for (auto& slot : table.slots_) {
+                    slot.number = slot.entry ? table.next_number_++ : table.next_number_;
+                }
+            }
+            return restart(table.journal_);
+        }
+    }
+};
+
+class StateParts {
+public:
+    using is_saving = std::true_type;
+    using is_loading = std::false_type;
+
+    // Valid during `visit`.
+    struct Part {
+        void* value;
+        void (*write)(StateWriter& writer, std::uint32_t tag, void const* value);
+        // Null but for collections, see JournalAccess.
+        Journal const* (*journal)(void const* value) = nullptr;
+        bool (*write_element)(StateWriter& writer, void const* value,
+                              std::int64_t offset) = nullptr;
+        std::uint64_t (*begin_journal)(void* value, bool renumber) = nullptr;
+    };
+    // The tags of the fields that lead to a part, its own last.
+    using Path = std::vector<std::uint32_t>;
+
+    template <class T> StateParts& operator&(boost::serialization::nvp<T> const& field)
+    {
+        show(field_tag(field.name()), field.const_value());
+        return *this;
+    }
+    template <class T> StateParts& operator&(StoredField<T> const& field)
+    {
+        show(field_tag(field.key), field.const_value());
+        return *this;
+    }
+
+    template <class T> void show(std::uint32_t tag, T const& value)
+    {
+        path_.push_back(tag);
+        if constexpr (Record<T> && std::is_aggregate_v<T>) {
+            const_cast<T&>(value).serialize(*this, 0u);
+        } else if constexpr (SequenceShape<T> && !ArrayShape<T>) {
+            visit(path_, {const_cast<T*>(&value), &write<T>, &JournalAccess::journal<T>,
+                          &JournalAccess::write<T>, &JournalAccess::begin<T>});
+        } else {
+            visit(path_, {const_cast<T*>(&value), &write<T>});
+        }
+        path_.pop_back();
+    }
+
+protected:
+    ~StateParts() = default;
+
+    virtual void visit(Path const& path, Part const& part) = 0;
+
+private:
+    template <class T> static void write(StateWriter& writer, std::uint32_t tag, void const* value)
+    {
+        writer.write_field(tag, *static_cast<T const*>(value));
+    }
+
+    Path path_;
+};
+
+} // namespace janus::detail

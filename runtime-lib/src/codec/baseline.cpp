@@ -1,0 +1,101 @@
+#include "codec/baseline.hpp"
+
+#include "codec/change_log.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+using Part = StateParts::Part;
+using Path = StateParts::Path;
+
+template <class F> void for_each_part(LiveState& state, F function)
+{
+    struct Visitor final : StateParts {
+        F& function;
+
+        explicit Visitor(F& called) : function(called) {}
+        void visit(Path const& path, Part const& part) override { function(path, part); }
+    } visitor(function);
+    state.show(visitor);
+}
+
+UnknownFields* unknown_at(LiveState& state, FieldPath path)
+{
+    UnknownFields* fields = &state.unknown_fields();
+    for (std::uint32_t const tag : path) {
+        auto const found = fields->nested.find(tag);
+        if (found == fields->nested.end()) {
+            return nullptr;
+        }
+        fields = &found->second;
+    }
+    return fields;
+}
+
+StateWriter written_field(LiveState& state, Path const& path, Part const& part)
+{
+    FieldPath const record = FieldPath(path).first(path.size() - 1);
+    StateWriter writer(unknown_at(state, record), static_cast<int>(record.size()));
+    part.write(writer, path.back(), part.value);
+    return writer;
+}
+
+// Null unless the part is still the collection that it was at the baseline, or a copy of it.
+Journal const* journal_since(std::uint64_t baseline, Part const& part)
+{
+    Journal const* const journal =
+        baseline != 0 && part.journal ? part.journal(part.value) : nullptr;
+    return journal != nullptr && journal->baseline() == baseline ? journal : nullptr;
+}
+
+} // namespace
+
+void Baseline::advance(LiveState& state)
+{
+    for_each_part(state, [&](Path const& path, Part const& part) {
+        Known& known = parts_[path];
+        Journal const* const journal = journal_since(known.baseline, part);
+        if (journal != nullptr && journal->noted().empty()) {
+            return;
+        }
+        // What a newer program has put into elements finds them only if all are written.
+        UnknownFields const* const unknown = unknown_at(state, path);
+        bool const by_elements = part.begin_journal && (unknown == nullptr || unknown->is_empty());
+        known.baseline = by_elements ? part.begin_journal(part.value, journal == nullptr) : 0;
+        known.field = known.baseline == 0 ? written_field(state, path, part).take() : std::string();
+    });
+}
+
+std::optional<std::string> Baseline::changes(LiveState& state) const
+{
+    std::string operations;
+    std::size_t seen = 0; // a hand-written `serialize` may show other fields each time
+    bool failed = false;
+    for_each_part(state, [&](Path const& path, Part const& part) {
+        ++seen;
+        auto const known = parts_.find(path);
+        if (known == parts_.end()) {
+            failed = true;
+        } else if (Journal const* const journal = journal_since(known->second.baseline, part)) {
+            for (Journal::Number const number : journal->noted()) {
+                StateWriter writer(nullptr, static_cast<int>(path.size()));
+                if (part.write_element(writer, part.value, number - journal->front())) {
+                    append_put(operations, path, number, writer.bytes());
+                } else {
+                    append_remove(operations, path, number);
+                }
+                failed = failed || writer.failed();
+            }
+        } else {
+            StateWriter const writer = written_field(state, path, part);
+            if (writer.bytes() != known->second.field) {
+                append_replace(operations, path, writer.bytes());
+            }
+            failed = failed || writer.failed();
+        }
+    });
+    return failed || seen != parts_.size() ? std::nullopt : std::optional(std::move(operations));
+}
+
+} // namespace janus::detail

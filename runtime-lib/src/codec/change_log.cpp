@@ -1,0 +1,213 @@
+#include "codec/change_log.hpp"
+
+#include <algorithm>
+#include <map>
+#include <vector>
+
+#include <janus/detail/codec/codec_format.hpp>
+
+namespace janus::detail {
+
+namespace {
+
+// No field of a grain can be called so.
+constexpr std::uint64_t change_key =
+    std::uint64_t{field_tag("@change")} << 3 | static_cast<unsigned>(WireKind::bytes);
+
+enum Operation : unsigned { replace_field, put_element, remove_element };
+
+void append_counted(std::string& out, std::string_view bytes)
+{
+    append_varint(out, bytes.size());
+    out += bytes;
+}
+
+void append_operation(std::string& out, FieldPath path, Operation operation)
+{
+    append_varint(out, path.size());
+    for (std::uint32_t const tag : path) {
+        append_varint(out, tag);
+    }
+    append_varint(out, operation);
+}
+
+// What the cursor has passed since it was `before`.
+std::string_view passed(std::string_view before, ByteCursor const& cursor)
+{
+    return before.substr(0, before.size() - cursor.rest().size());
+}
+
+// The sum of all changes to one field. Views are of the stored bytes.
+struct FieldChanges {
+    std::string_view replaced;                         // empty: the snapshot's
+    std::map<std::int64_t, std::string_view> elements; // empty: removed
+    std::map<u128, FieldChanges> fields;
+
+    bool add(std::string_view operations);
+    bool write_record(std::string& out, std::string_view record);
+    bool write_field(std::string& out, std::string_view field);
+    bool write_collection(std::string& out, std::string_view collection) const;
+};
+
+bool FieldChanges::add(std::string_view operations)
+{
+    ByteCursor from(operations);
+    while (!from.at_end() && !from.failed()) {
+        u128 depth = from.varint();
+        if (depth == 0 || depth > max_nesting + 1) {
+            return false;
+        }
+        FieldChanges* target = this;
+        for (; depth > 0; --depth) {
+            target = &target->fields[from.varint()];
+        }
+        u128 const operation = from.varint();
+        if (operation == replace_field) {
+            *target = {from.counted(), {}, {}};
+        } else if (operation <= remove_element) {
+            auto const number = static_cast<std::int64_t>(unzigzag(from.varint()));
+            target->elements[number] = operation == put_element ? from.counted() : "";
+        } else {
+            return false;
+        }
+    }
+    return !from.failed();
+}
+
+bool FieldChanges::write_record(std::string& out, std::string_view record)
+{
+    ByteCursor from(record);
+    while (!from.at_end() && !from.failed()) {
+        std::string_view const before = from.rest();
+        u128 const key = from.varint();
+        from.skip(static_cast<WireKind>(key & 7));
+        auto const changed = fields.extract(key >> 3);
+        if (changed.empty()) {
+            out += passed(before, from);
+        } else if (!changed.mapped().write_field(out, passed(before, from))) {
+            return false;
+        }
+    }
+    return !from.failed() && std::all_of(fields.begin(), fields.end(), [&](auto& added) {
+        return added.second.write_field(out, {});
+    });
+}
+
+bool FieldChanges::write_field(std::string& out, std::string_view field)
+{
+    field = replaced.empty() ? field : replaced;
+    if (elements.empty() && fields.empty()) {
+        out += field;
+        return true;
+    }
+    ByteCursor from(field);
+    u128 const key = from.varint();
+    std::string_view const before = from.counted();
+    std::string body;
+    if (from.failed() || static_cast<WireKind>(key & 7) != WireKind::bytes ||
+        !(fields.empty() ? write_collection(body, before) : write_record(body, before))) {
+        return false;
+    }
+    append_varint(out, key);
+    append_counted(out, body);
+    return true;
+}
+
+bool FieldChanges::write_collection(std::string& out, std::string_view collection) const
+{
+    ByteCursor from(collection);
+    u128 const header = from.varint();
+    auto const kind = static_cast<WireKind>(header & 7);
+    if (header >> 3 > from.rest().size()) {
+        return false;
+    }
+    std::string all;
+    u128 count = 0;
+    auto const take = [&](std::string_view element) {
+        all += element;
+        count += element.empty() ? 0U : 1U;
+    };
+    auto changed = elements.begin();
+    for (std::int64_t number = 0; number < static_cast<std::int64_t>(header >> 3); ++number) {
+        std::string_view const before = from.rest();
+        from.skip(kind == WireKind::mixed ? static_cast<WireKind>(from.varint() & 7) : kind);
+        for (; changed != elements.end() && changed->first < number; ++changed) {
+            take(changed->second);
+        }
+        if (changed == elements.end() || changed->first != number) {
+            take(passed(before, from));
+        }
+    }
+    for (; changed != elements.end(); ++changed) {
+        take(changed->second);
+    }
+    append_varint(out, count << 3 | (header & 7));
+    out += all;
+    return !from.failed() && from.at_end();
+}
+
+} // namespace
+
+void append_replace(std::string& operations, FieldPath path, std::string_view field)
+{
+    append_operation(operations, path, replace_field);
+    append_counted(operations, field);
+}
+
+void append_put(std::string& operations, FieldPath path, std::int64_t number,
+                std::string_view element)
+{
+    append_operation(operations, path, put_element);
+    append_varint(operations, zigzag(number));
+    append_counted(operations, element);
+}
+
+void append_remove(std::string& operations, FieldPath path, std::int64_t number)
+{
+    append_operation(operations, path, remove_element);
+    append_varint(operations, zigzag(number));
+}
+
+std::string change_of(std::string_view operations, bool supersedes)
+{
+    std::string change;
+    append_varint(change, change_key);
+    append_varint(change, operations.size() + 1);
+    append_varint(change, supersedes ? 1 : 0);
+    return change += operations;
+}
+
+Folded fold_changes(std::string& stored)
+{
+    ByteCursor from(stored);
+    std::string_view snapshot;
+    std::vector<std::string_view> changes;
+    while (!from.at_end() && !from.failed()) {
+        u128 const key = from.varint();
+        if (key == change_key) {
+            ByteCursor change(from.counted());
+            if (change.varint() == 1 && !changes.empty()) {
+                changes.pop_back();
+            }
+            changes.push_back(change.rest());
+        } else if (changes.empty()) {
+            from.skip(static_cast<WireKind>(key & 7));
+            snapshot = passed(stored, from);
+        } else {
+            from.fail();
+        }
+    }
+    if (changes.empty()) {
+        return Folded::nothing; // its reader says best what is wrong with it
+    }
+    FieldChanges sum;
+    std::string folded;
+    bool const is_whole =
+        !from.failed() &&
+        std::all_of(changes.begin(), changes.end(), [&](auto one) { return sum.add(one); }) &&
+        sum.write_record(folded, snapshot);
+    stored = std::move(folded);
+    return is_whole ? Folded::changes : Folded::damaged;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,89 @@
+#include "store/batching_store.hpp"
+
+#include <utility>
+#include <vector>
+
+namespace janus::detail {
+
+void BatchingStore::start()
+{
+    worker_ = &thread_.emplace([this] { return run_once(); });
+}
+
+void BatchingStore::load(StoreKey key, Loaded done)
+{
+    Request request;
+    request.write.key = std::move(key);
+    request.loaded = std::move(done);
+    enqueue(std::move(request));
+}
+
+void BatchingStore::commit(StoreWrite write, Committed done)
+{
+    if (write.bytes.size() > max_value_) {
+        std::string const text = "store '" + name_ + "': it cannot hold a state of more than " +
+                                 std::to_string(max_value_ >> 20) + " MiB. Split the grain.";
+        return done({StoreStatus::unavailable, 0, {text, true}});
+    }
+    Request request;
+    request.write = std::move(write);
+    request.committed = std::move(done);
+    enqueue(std::move(request));
+}
+
+void BatchingStore::release(StoreKey key)
+{
+    Request request;
+    request.write.key = std::move(key);
+    enqueue(std::move(request));
+}
+
+void BatchingStore::enqueue(Request request)
+{
+    {
+        LockGuard const guard(lock_);
+        queue_.push_back(std::move(request));
+    }
+    worker_->notify();
+}
+
+bool BatchingStore::run_once()
+{
+    std::vector<Request> batch;
+    {
+        LockGuard const guard(lock_);
+        batch.reserve(std::min(queue_.size(), max_batch));
+        for (; !queue_.empty() && batch.size() < max_batch; queue_.pop_front()) {
+            batch.push_back(std::move(queue_.front()));
+        }
+    }
+    if (batch.empty()) {
+        return false;
+    }
+    run(batch);
+    for (Request& request : batch) {
+        if (request.commit_result.status == StoreStatus::conflict) {
+            request.commit_result.fault = {"store '" + name_ +
+                                               "': somebody else has written a grain that is awake "
+                                               "here, or the store has lost writes.",
+                                           true};
+        }
+        if (request.loaded) {
+            request.loaded(std::move(request.load_result));
+        } else if (request.committed) {
+            request.committed(std::move(request.commit_result));
+        }
+    }
+    return true;
+}
+
+void BatchingStore::fail(Requests requests, StoreFault const& fault, bool is_open)
+{
+    for (Request& request : requests) {
+        request.load_result = LoadResult{StoreStatus::unavailable, {}, 0, fault};
+        request.commit_result =
+            CommitResult{is_open ? StoreStatus::unknown : StoreStatus::unavailable, 0, fault};
+    }
+}
+
+} // namespace janus::detail

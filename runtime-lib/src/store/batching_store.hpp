@@ -1,0 +1,64 @@
+#pragma once
+// BatchingStore: a store whose one thread takes what has gathered meanwhile into one transaction,
+// so that many grains share one sync (group commit). An engine says how a batch is run.
+
+#include <deque>
+#include <optional>
+#include <span>
+#include <string>
+
+#include <janus/store.hpp>
+
+#include "seams/lock.hpp"
+#include "seams/work_thread.hpp"
+
+namespace janus::detail {
+
+class BatchingStore : public Store {
+public:
+    void load(StoreKey key, Loaded done) final;
+    void commit(StoreWrite write, Committed done) final;
+    void release(StoreKey key) final;
+    StoreTraits traits() const final { return {true, true, max_value_, max_batch}; }
+
+protected:
+    // A load, a write or a release, and then its result.
+    struct Request {
+        StoreWrite write;
+        Loaded loaded;
+        Committed committed;
+        LoadResult load_result;
+        CommitResult commit_result;
+    };
+    using Requests = std::span<Request>;
+
+    // `name` is for messages.
+    BatchingStore(std::string name, std::size_t max_value)
+        : name_(std::move(name)), max_value_(max_value)
+    {}
+
+    // Gives each its result, as if they ran one after the other. On the store's thread.
+    virtual void run(Requests requests) = 0;
+    // Last in the engine's constructor, and first in its destructor.
+    void start();
+    void stop() { thread_.reset(); }
+
+    std::string const& name() const { return name_; }
+    // `is_open`: writes may have happened all the same.
+    static void fail(Requests requests, StoreFault const& fault, bool is_open);
+
+private:
+    static constexpr std::size_t max_batch = 256;
+
+    void enqueue(Request request);
+    bool run_once();
+
+    std::string const name_;
+    std::size_t const max_value_;
+    Lock lock_;
+    std::deque<Request> queue_;
+    std::optional<WorkThread> thread_;
+    WorkThread* worker_ = nullptr; // the same; still good while it finishes what was asked
+};
+
+} // namespace janus::detail

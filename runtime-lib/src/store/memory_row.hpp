@@ -1,0 +1,26 @@
+#pragma once
+// What a commit does to a row, for the stores that hold their rows in memory.
+
+#include <janus/store.hpp>
+
+namespace janus::detail {
+
+inline CommitResult commit_to(StoreRow& row, StoreWrite const& write)
+{
+    if (row.etag != write.expect_etag || row.epoch != write.epoch) {
+        return {StoreStatus::conflict, row.etag};
+    }
+    row.has_state = !write.erase;
+    if (write.appends) {
+        row.bytes += write.bytes;
+    } else {
+        row.bytes = write.erase ? std::string() : write.bytes;
+    }
+    row.checksum = write.checksum;
+    row.write_id = write.write_id;
+    row.stored_at = write.stored_at;
+    row.revision = write.revision;
+    return {StoreStatus::done, ++row.etag};
+}
+
+} // namespace janus::detail

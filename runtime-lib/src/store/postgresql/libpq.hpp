@@ -1,0 +1,65 @@
+#pragma once
+// libpq, loaded when a program first uses PostgreSQL. It brings some twenty other libraries, which
+// no other program should need installed or wait for at its start. Any thread.
+
+#include <dlfcn.h>
+#include <libpq-fe.h>
+
+#include <janus/store.hpp>
+
+namespace janus::detail {
+
+class Libpq {
+    struct Symbol {
+        void* address;
+
+        template <class F> operator F*() const { return reinterpret_cast<F*>(address); }
+    };
+
+    Symbol find(char const* name) const
+    {
+        void* const address = library_ != nullptr ? ::dlsym(library_, name) : nullptr;
+        if (address == nullptr) {
+            throw StoreError(
+                "cannot use PostgreSQL: libpq.so.5 is missing or older than version 14\n"
+                "Install it (Debian: apt-get install libpq5).");
+        }
+        return {address};
+    }
+
+    void* const library_ = ::dlopen("libpq.so.5", RTLD_NOW);
+
+public:
+    decltype(&PQconnectdbParams) const connectdbParams = find("PQconnectdbParams");
+    decltype(&PQfinish) const finish = find("PQfinish");
+    decltype(&PQstatus) const status = find("PQstatus");
+    decltype(&PQerrorMessage) const errorMessage = find("PQerrorMessage");
+    decltype(&PQsocket) const socket = find("PQsocket");
+    decltype(&PQsetnonblocking) const setnonblocking = find("PQsetnonblocking");
+    decltype(&PQsetNoticeProcessor) const setNoticeProcessor = find("PQsetNoticeProcessor");
+    decltype(&PQenterPipelineMode) const enterPipelineMode = find("PQenterPipelineMode");
+    decltype(&PQsendPrepare) const sendPrepare = find("PQsendPrepare");
+    decltype(&PQsendQueryParams) const sendQueryParams = find("PQsendQueryParams");
+    decltype(&PQsendQueryPrepared) const sendQueryPrepared = find("PQsendQueryPrepared");
+    decltype(&PQpipelineSync) const pipelineSync = find("PQpipelineSync");
+    decltype(&PQflush) const flush = find("PQflush");
+    decltype(&PQconsumeInput) const consumeInput = find("PQconsumeInput");
+    decltype(&PQisBusy) const isBusy = find("PQisBusy");
+    decltype(&PQgetResult) const getResult = find("PQgetResult");
+    decltype(&PQresultStatus) const resultStatus = find("PQresultStatus");
+    decltype(&PQresultErrorField) const resultErrorField = find("PQresultErrorField");
+    decltype(&PQntuples) const ntuples = find("PQntuples");
+    decltype(&PQgetisnull) const getisnull = find("PQgetisnull");
+    decltype(&PQgetvalue) const getvalue = find("PQgetvalue");
+    decltype(&PQgetlength) const getlength = find("PQgetlength");
+    decltype(&PQclear) const clear = find("PQclear");
+};
+
+// Throws StoreError.
+inline Libpq const& pq()
+{
+    static Libpq const loaded;
+    return loaded;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,162 @@
+#include "store/postgresql/pipeline.hpp"
+
+#include <array>
+#include <optional>
+
+#include <poll.h>
+
+#include "store/postgresql/libpq.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr int binary = 1;
+
+struct Parameters {
+    explicit Parameters(std::initializer_list<Pipeline::Value> given)
+        : count(static_cast<int>(given.size())), formats(given.size(), binary)
+    {
+        for (Pipeline::Value const& value : given) {
+            values.push_back(value.bytes().data());
+            lengths.push_back(static_cast<int>(value.bytes().size()));
+        }
+    }
+
+    int count;
+    std::vector<int> formats;
+    std::vector<char const*> values;
+    std::vector<int> lengths;
+};
+
+// What the URL says outranks the words before it.
+PGconn* connect_to(std::string const& url)
+{
+    std::array<char const*, 5> const keys{"connect_timeout", "target_session_attrs",
+                                          "fallback_application_name", "dbname", nullptr};
+    std::array<char const*, 5> const values{"5", "read-write", "janus", url.c_str(), nullptr};
+    return pq().connectdbParams(keys.data(), values.data(), 1);
+}
+
+} // namespace
+
+Pipeline::Value::Value(std::uint64_t number)
+{
+    for (int shift = 56; shift >= 0; shift -= 8) {
+        number_ += static_cast<char>(number >> shift);
+    }
+}
+
+Pipeline::Rows::Rows(pg_result* result) : result_(result, pq().clear) {}
+
+int Pipeline::Rows::count() const
+{
+    return pq().ntuples(result_.get());
+}
+
+bool Pipeline::Rows::is_null(int column) const
+{
+    return pq().getisnull(result_.get(), 0, column) != 0;
+}
+
+std::string_view Pipeline::Rows::bytes(int column, int row) const
+{
+    return {pq().getvalue(result_.get(), row, column),
+            static_cast<std::size_t>(pq().getlength(result_.get(), row, column))};
+}
+
+std::uint64_t Pipeline::Rows::number(int column) const
+{
+    std::uint64_t value = 0;
+    for (char const byte : bytes(column)) {
+        value = value << 8 | static_cast<unsigned char>(byte);
+    }
+    return value;
+}
+
+Pipeline::Pipeline(std::string const& url) : connection_(connect_to(url), pq().finish)
+{
+    PGconn* const made = connection_.get();
+    check(pq().status(made) == CONNECTION_OK && pq().setnonblocking(made, 1) == 0 &&
+          pq().enterPipelineMode(made) == 1);
+    pq().setNoticeProcessor(
+        made, [](void*, char const*) {}, nullptr);
+}
+
+void Pipeline::check(bool succeeded) const
+{
+    if (!succeeded) {
+        throw PostgresError(pq().errorMessage(connection_.get()));
+    }
+}
+
+void Pipeline::prepare(char const* name, char const* sql)
+{
+    check(pq().sendPrepare(connection_.get(), name, sql, 0, nullptr) == 1);
+}
+
+void Pipeline::queue(char const* sql, std::initializer_list<Value> values)
+{
+    Parameters const all(values);
+    check(pq().sendQueryParams(connection_.get(), sql, all.count, nullptr, all.values.data(),
+                               all.lengths.data(), all.formats.data(), binary) == 1);
+}
+
+void Pipeline::queue_prepared(char const* name, std::initializer_list<Value> values)
+{
+    Parameters const all(values);
+    check(pq().sendQueryPrepared(connection_.get(), name, all.count, all.values.data(),
+                                 all.lengths.data(), all.formats.data(), binary) == 1);
+}
+
+// Sends and receives at once: a server whose answers are not read stops reading.
+void Pipeline::wait_for_result()
+{
+    constexpr int patience = 10'000; // milliseconds
+    PGconn* const connection = connection_.get();
+    for (;;) {
+        int const unsent = pq().flush(connection);
+        // Else libpq would say for ever that one statement has no more results.
+        check(unsent >= 0 && pq().status(connection) == CONNECTION_OK);
+        if (pq().isBusy(connection) == 0) {
+            return;
+        }
+        pollfd socket{pq().socket(connection),
+                      static_cast<short>(unsent ? POLLIN | POLLOUT : POLLIN), 0};
+        if (::poll(&socket, 1, patience) == 0) {
+            throw PostgresError("the server has not answered for 10 seconds");
+        }
+        check(pq().consumeInput(connection) == 1);
+    }
+}
+
+std::vector<Pipeline::Rows> Pipeline::run()
+{
+    check(pq().pipelineSync(connection_.get()) == 1);
+    std::vector<Rows> results;
+    std::optional<PostgresError> error;
+    // One null ends the results of a statement; after two, the answer to the sync will never come.
+    for (int nulls = 0; nulls < 2;) {
+        wait_for_result();
+        PGresult* const result = pq().getResult(connection_.get());
+        nulls = result == nullptr ? nulls + 1 : 0;
+        if (result == nullptr) {
+            continue;
+        }
+        Rows const rows(result);
+        ExecStatusType const status = pq().resultStatus(result);
+        if (status == PGRES_PIPELINE_SYNC) {
+            return error ? throw *error : results;
+        }
+        if (status == PGRES_FATAL_ERROR && !error) {
+            char const* const text = pq().resultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
+            char const* const state = pq().resultErrorField(result, PG_DIAG_SQLSTATE);
+            check(text != nullptr && state != nullptr);
+            error.emplace(text, state);
+        }
+        results.push_back(rows);
+    }
+    throw PostgresError(error ? error->what() : "the connection is out of step");
+}
+
+} // namespace janus::detail

@@ -1,0 +1,208 @@
+// The store in a PostgreSQL server: each batch is one transaction on one connection, which is made
+// anew when it is lost.
+
+#include <algorithm>
+#include <optional>
+
+#include "seams/threads.hpp"
+#include "store/batching_store.hpp"
+#include "store/postgresql/schema.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Without what may hold a password.
+std::string shown_url(std::string url)
+{
+    std::size_t const user = url.find("//") + 2;
+    url = url.substr(0, url.find("password="));
+    if (std::size_t const at = url.rfind('@'), colon = url.find(':', user);
+        at != url.npos && colon < at) {
+        url.erase(colon, at - colon);
+    }
+    return url.substr(0, url.find('?'));
+}
+
+std::string remedy_for(PostgresError const& error)
+{
+    if (error.state.empty()) {
+        return "Check that the server runs, and the host, user, password and database of --store.";
+    }
+    if (error.state == "42501") {
+        return "Let the user create tables in its schema, and read and write those named janus_*.";
+    }
+    if (error.state == "F0000") {
+        return "Set it to on, for the server or for this user.";
+    }
+    return error.state == "53100" ? "Free some space on the server." : "See the server's log.";
+}
+
+// Others in its batch may well succeed: a deadlock (40), a key too long (54), a constraint (23), a
+// damaged page (XX).
+bool is_of_one_row(PostgresError const& error)
+{
+    std::string const kind = error.state.substr(0, 2);
+    return kind == "40" || kind == "54" || kind == "23" || kind == "XX";
+}
+
+class PostgresqlStore final : public BatchingStore {
+public:
+    // With its changes a state may take twice as much, and no value exceeds 1 GB.
+    explicit PostgresqlStore(std::string const& url)
+        : BatchingStore(shown_url(url), std::size_t{256} << 20), url_(url)
+    {
+        auto const refuse = [this](std::string const& why, std::string const& remedy) {
+            throw StoreError("cannot use store '" + name() + "': " + why + "\n" + remedy);
+        };
+        try {
+            if (create_tables(server_.emplace(url)) > postgresql_format) {
+                refuse("it was written by a newer Janus",
+                       "It was not changed. Build the program with that Janus.");
+            }
+            owner_ = new_owner(*server_);
+            begin_session(*server_, owner_);
+        } catch (PostgresError const& error) {
+            refuse(cause_of(error), remedy_for(error));
+        }
+        start();
+        // Without a session this process counts as dead, so an idle one must notice the loss too.
+        heartbeat_.emplace([this] {
+            release({});
+            return std::int64_t{1'000'000};
+        });
+    }
+    ~PostgresqlStore() override
+    {
+        heartbeat_.reset();
+        stop();
+        // The server takes a moment to notice a closed connection; a successor may be faster.
+        try {
+            if (server_) {
+                server_->queue("SELECT pg_advisory_unlock_all()");
+                server_->run();
+            }
+        } catch (PostgresError const&) { // then the lock is gone anyway
+        }
+    }
+
+    std::vector<StoredType> types(StoreUser const&) override
+    {
+        std::vector<StoredType> found;
+        try {
+            Pipeline server(url_);
+            for (std::string last;; last = found.back().name) {
+                server.queue(
+                    "SELECT type, key FROM janus_grains WHERE type > $1 AND bytes IS NOT NULL"
+                    " ORDER BY type, key LIMIT 1",
+                    {last});
+                Pipeline::Rows const next = server.run()[0];
+                if (next.count() == 0) {
+                    return found;
+                }
+                found.push_back({std::string(next.bytes(0)), {std::string(next.bytes(1))}});
+            }
+        } catch (PostgresError const&) {
+            return found; // the first grain will hear of it
+        }
+    }
+
+private:
+    // The first line of it; libpq quotes a URL that it cannot read.
+    std::string cause_of(PostgresError const& error) const
+    {
+        std::string text = error.what();
+        if (std::size_t const at = text.find(url_); at != text.npos) {
+            text.replace(at, url_.size(), name());
+        }
+        return text.substr(0, text.find('\n'));
+    }
+
+    void run(Requests requests) override
+    {
+        bool is_sent = false;
+        try {
+            if (!server_) {
+                begin_session(server_.emplace(url_), owner_);
+            }
+            is_sent = true;
+            std::for_each(requests.begin(), requests.end(), [this](Request& one) { queue(one); });
+            take_results(requests, server_->run());
+        } catch (PostgresError const& error) {
+            bool const of_row = is_sent && is_of_one_row(error);
+            if (of_row && requests.size() > 1) {
+                run(requests.first(requests.size() / 2));
+                return run(requests.subspan(requests.size() / 2));
+            }
+            if (!of_row) {
+                server_.reset(); // another host may have taken over
+            }
+            fail(requests,
+                 {"store '" + name() + "': " + cause_of(error) + ". " + remedy_for(error), of_row},
+                 is_sent && error.state.empty());
+        }
+    }
+
+    void queue(Request const& request)
+    {
+        StoreWrite const& write = request.write;
+        auto const& [type, key] = write.key;
+        if (request.loaded) {
+            server_->queue_prepared("claim", {type, key, owner_});
+            server_->queue_prepared("read", {type, key, owner_});
+        } else if (request.committed) {
+            server_->queue_prepared(write.appends ? "append" : "replace",
+                                    {type, key, owner_, write.expect_etag, write.epoch,
+                                     write.write_id, write.revision,
+                                     static_cast<std::uint64_t>(write.stored_at), write.checksum,
+                                     write.erase ? Pipeline::Value(nullptr) : write.bytes});
+        } else {
+            server_->queue_prepared("release", {type, key, owner_});
+        }
+    }
+
+    void take_results(Requests requests, std::vector<Pipeline::Rows> const& results) const
+    {
+        auto next = results.begin();
+        for (Request& request : requests) {
+            if (request.loaded) {
+                request.load_result = loaded_from(*++next);
+            } else if (request.committed) {
+                bool const written = next->count() == 1;
+                request.commit_result = {written ? StoreStatus::done : StoreStatus::conflict,
+                                         request.write.expect_etag + (written ? 1 : 0)};
+            }
+            ++next;
+        }
+    }
+
+    LoadResult loaded_from(Pipeline::Rows const& found) const
+    {
+        if (found.number(0) != owner_) {
+            return {StoreStatus::elsewhere, {}, process_of(found.number(0))};
+        }
+        return {StoreStatus::done,
+                {.has_state = !found.is_null(7),
+                 .bytes = std::string(found.bytes(7)),
+                 .etag = found.number(1),
+                 .epoch = found.number(2),
+                 .write_id = found.number(3),
+                 .stored_at = static_cast<std::int64_t>(found.number(5)),
+                 .revision = static_cast<std::uint32_t>(found.number(4)),
+                 .checksum = found.number(6)}};
+    }
+
+    std::string const url_;
+    std::uint64_t owner_ = 0;
+    std::optional<Pipeline> server_;
+    std::optional<WatchThread> heartbeat_;
+};
+
+} // namespace
+
+} // namespace janus::detail
+
+std::unique_ptr<janus::Store> janus::open_postgresql_store(std::string const& url)
+{
+    return std::make_unique<detail::PostgresqlStore>(url);
+}

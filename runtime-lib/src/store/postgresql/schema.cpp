@@ -1,0 +1,107 @@
+#include "store/postgresql/schema.hpp"
+
+#include <unistd.h>
+
+namespace janus::detail {
+
+namespace {
+
+constexpr int process_bits = 22; // all that Linux uses
+
+void prepare_statements(Pipeline& server)
+{
+    server.prepare("claim", R"(
+        INSERT INTO janus_grains AS g (type, key, owner) VALUES ($1, $2, $3)
+        ON CONFLICT (type, key) DO UPDATE SET owner = $3, epoch = g.epoch + 1
+        WHERE g.owner <> $3 AND pg_try_advisory_xact_lock_shared(g.owner))");
+    server.prepare("read", R"(
+        SELECT owner, etag, epoch, write_id, revision, stored_at, checksum,
+            CASE WHEN owner = $3 THEN bytes || coalesce((
+                SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
+                WHERE c.type = $1 AND c.key = $2), '') END
+        FROM janus_grains WHERE type = $1 AND key = $2)");
+    server.prepare("release", R"(
+        DELETE FROM janus_grains WHERE type = $1 AND key = $2 AND owner = $3 AND etag = 0)");
+    // The predicate that all safety rests on. The owner is in it because a failover may forget a
+    // claim, and then two processes have the same epoch.
+    auto const guarded = [](std::string const& columns, std::string const& rest) {
+        return "WITH written AS (UPDATE janus_grains SET etag = etag + 1, write_id = $6,"
+               " revision = $7, stored_at = $8, checksum = $9" +
+               columns +
+               " WHERE type = $1 AND key = $2 AND owner = $3 AND etag = $4 AND epoch = $5"
+               " RETURNING etag)" +
+               rest;
+    };
+    std::string const replace = guarded(", bytes = $10", R"(,
+        dropped AS (DELETE FROM janus_changes
+                    WHERE type = $1 AND key = $2 AND EXISTS (SELECT FROM written))
+        SELECT etag FROM written)");
+    std::string const append = guarded("", R"(
+        INSERT INTO janus_changes SELECT $1, $2, etag, $10 FROM written RETURNING etag)");
+    server.prepare("replace", replace.c_str());
+    server.prepare("append", append.c_str());
+}
+
+} // namespace
+
+std::uint64_t create_tables(Pipeline& server)
+{
+    // Who finds them needs no right to make any.
+    server.queue("SELECT to_regclass('janus_format')");
+    if (server.run()[0].is_null(0)) {
+        // IF NOT EXISTS alone fails for one of two programs that start together.
+        server.queue("SELECT pg_advisory_xact_lock(hashtext('janus'), 0)");
+        server.queue(R"(
+            CREATE TABLE IF NOT EXISTS janus_grains (
+                type text COLLATE "C", key bytea, owner bigint NOT NULL,
+                epoch bigint NOT NULL DEFAULT 1, etag bigint NOT NULL DEFAULT 0,
+                write_id bigint, revision bigint, stored_at bigint, checksum bigint, bytes bytea,
+                PRIMARY KEY (type, key)) WITH (fillfactor = 70))");
+        server.queue(R"(
+            CREATE TABLE IF NOT EXISTS janus_changes (
+                type text COLLATE "C", key bytea, etag bigint, bytes bytea NOT NULL,
+                PRIMARY KEY (type, key, etag)))");
+        server.queue("CREATE TABLE IF NOT EXISTS janus_format (version bigint PRIMARY KEY)");
+        server.queue("INSERT INTO janus_format VALUES ($1) ON CONFLICT DO NOTHING",
+                     {postgresql_format});
+    }
+    server.queue("SELECT max(version) FROM janus_format");
+    return server.run().back().number(0);
+}
+
+// Not counted: a failover that forgets would give a number out twice.
+std::uint64_t new_owner(Pipeline& server)
+{
+    server.queue("SELECT (random() * 2 ^ 40)::bigint");
+    return server.run()[0].number(0) << process_bits | static_cast<std::uint64_t>(::getpid());
+}
+
+std::int64_t process_of(std::uint64_t owner)
+{
+    return static_cast<std::int64_t>(owner & ((1U << process_bits) - 1));
+}
+
+void begin_session(Pipeline& server, std::uint64_t owner)
+{
+    server.queue("SHOW synchronous_commit");
+    // Plans are kept, and the tables may be empty now. The rest frees the grains of a machine that
+    // has died within half a minute, not after two hours.
+    for (char const* const setting :
+         {"SET enable_seqscan = off", "SET jit = off", "SET tcp_keepalives_idle = 10",
+          "SET tcp_keepalives_interval = 5", "SET tcp_keepalives_count = 3",
+          "SET tcp_user_timeout = 25000"}) {
+        server.queue(setting);
+    }
+    server.queue(R"(
+        SELECT pg_terminate_backend(pid) FROM pg_locks
+        WHERE locktype = 'advisory' AND mode = 'ExclusiveLock' AND objsubid = 1
+            AND (classid::bigint << 32 | objid::bigint) = $1)",
+                 {owner});
+    server.queue("SELECT pg_advisory_lock($1)", {owner});
+    prepare_statements(server);
+    if (server.run()[0].bytes(0) == "off") {
+        throw PostgresError("with synchronous_commit = off it loses acknowledged writes", "F0000");
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,26 @@
+#pragma once
+// The tables and statements of the store in PostgreSQL. A process is known by a random number, and
+// is alive as long as its session holds the advisory lock of that number.
+
+#include <cstdint>
+
+#include "store/postgresql/pipeline.hpp"
+
+namespace janus::detail {
+
+// Makes the tables if they are missing; gives the format that they have.
+std::uint64_t create_tables(Pipeline& server);
+inline constexpr std::uint64_t postgresql_format = 1;
+
+std::uint64_t new_owner(Pipeline& server);
+// The operating system's id, on whichever machine.
+std::int64_t process_of(std::uint64_t owner);
+
+// Ends the owner's earlier session, so that nothing it was sent can still land, and prepares:
+//   claim, read, release   type, key, owner
+//   replace, append        the same, etag, epoch, write id, revision, stored at, checksum, bytes
+// `read` gives owner, etag, epoch, write id, revision, stored at, checksum and bytes; the last two
+// give one row if they wrote. Throws PostgresError, also for a server that may lose commits.
+void begin_session(Pipeline& server, std::uint64_t owner);
+
+} // namespace janus::detail

@@ -1,0 +1,15 @@
+# Real processes, killed under load: `./dev crash`. The tests contain short runs.
+
+add_executable(crash_ledgers)
+set_target_properties(crash_ledgers PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+janus_add_sources(crash_ledgers SOURCES ledgers.jan)
+
+foreach(store sqlite postgresql)
+  add_test(NAME "${JANUS_TEST_PREFIX}crash/${store}"
+    COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/crash.sh" "$<TARGET_FILE:crash_ledgers>"
+            --store ${store} --kills 20)
+endforeach()
+add_test(NAME "${JANUS_TEST_PREFIX}crash/bad histories are found"
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/linearizable_test.sh")
+get_property(tests DIRECTORY PROPERTY TESTS)
+set_tests_properties(${tests} PROPERTIES LABELS crash TIMEOUT 300 SKIP_RETURN_CODE 77)

@@ -1,0 +1,76 @@
+#!/usr/bin/env bash
+# crash.sh LEDGERS [--store sqlite|postgresql|FILE|URL] [--kills N]: kills the program under load
+# again and again, and checks that all it acknowledged is there, once and in order. `sqlite` and
+# `postgresql` are temporary stores; such a server is killed too, with every tenth program.
+set -euo pipefail
+
+here=$(cd "$(dirname "$0")" && pwd)
+program=$1
+shift
+store=sqlite
+kills=20
+while (($# > 0)); do
+    case "$1" in
+    --store) store="${2:-}" ;;
+    --kills) kills="${2:-}" ;;
+    *) echo "crash: unknown option '$1'" >&2 && exit 2 ;;
+    esac
+    shift 2 || break
+done
+[[ "$kills" =~ ^[1-9][0-9]*$ ]] || { echo "crash: --kills needs a number" >&2 && exit 2; }
+
+work=$(mktemp -d)
+server() { bash "$here/../harness/postgresql.sh" "$1" "$work"; }
+trap '[[ ! -d "$work/data" ]] || server kill; rm -rf "$work"' EXIT
+case "$store" in
+sqlite) store=$work/store.db ;;
+postgresql)
+    server start
+    store="postgresql:///postgres?user=janus&host=$work"
+    ;;
+esac
+mkfifo "$work/lines"
+
+give_up() {
+    echo "FAILED after $run kills: $1"
+    tail -20 "$work/errors"
+    exit 1
+}
+
+# It is killed when it has printed so many bytes; one in eight while it starts.
+run_and_kill() {
+    "$program" --store "$store" write "$name" "$run" >"$work/lines" &
+    local victim=$! status=0
+    {
+        if ((RANDOM % 8 == 0)); then
+            timeout "0.00$((1 + RANDOM % 9))" tail -f /dev/null || true
+        else
+            head -c $((1 + RANDOM))
+        fi
+        if [[ -d "$work/data" ]] && ((run % 10 == 5)); then
+            { server kill && server start; } </dev/null >&2
+            head -c 100000 # more than a pipe holds: the program goes on with the new server
+        fi
+        kill -9 $victim || true
+        cat
+        echo
+    } <"$work/lines" >>"$work/history"
+    wait $victim || status=$?
+    # 2: the server was away just when it started.
+    ((status == 137 || (status == 2 && run % 10 == 5))) || give_up "exit code $status"
+} 2>>"$work/errors"
+
+# New grains now and then: else they would only be large, and slow to wake.
+acknowledged=0
+for ((run = 1; run <= kills; ++run)); do
+    name="${work##*/} $(((run - 1) / 50))"
+    run_and_kill
+    if ((run % 50 == 0 || run == kills)); then
+        "$program" --store "$store" dump "$name" >>"$work/history" || give_up "no dump"
+        verdict=$(awk -f "$here/linearizable.awk" "$work/history") || give_up "$verdict"
+        acknowledged=$((acknowledged + verdict))
+        rm "$work/history"
+    fi
+done
+((acknowledged > 0)) || give_up "nothing was acknowledged"
+echo "$kills kills, $acknowledged acknowledged writes: none lost, doubled or out of order"

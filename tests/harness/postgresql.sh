@@ -1,0 +1,44 @@
+#!/usr/bin/env bash
+# postgresql.sh ACTION FOLDER: a PostgreSQL server for tests. It listens on a socket in the folder
+# and on no port: postgresql:///postgres?user=janus&host=FOLDER. Exit code 77: none is installed.
+#   start            makes it if it is new, and waits until it answers
+#   kill             SIGKILL for all its processes
+#   copy OTHER       makes OTHER a server that has what this one has now
+#   sql STATEMENT
+set -euo pipefail
+
+bin=$(find /usr/lib/postgresql/*/bin -name initdb -printf '%h\n' 2>/dev/null | sort -V | tail -1) ||
+    true
+[[ -n "$bin" ]] || { echo "skipped: PostgreSQL is not installed (postgresql-15)" && exit 77; }
+folder=$2
+cd /
+
+# The server refuses to run as root.
+as_user() { # FOLDER COMMAND...
+    ((EUID == 0)) || { "${@:2}"; return; }
+    chown nobody "$1"
+    setpriv --reuid=nobody --regid=nogroup --clear-groups "${@:2}"
+}
+
+case "$1" in
+start)
+    [[ -d "$folder/data" ]] || as_user "$folder" \
+        "$bin/initdb" --no-sync --no-locale -E UTF8 -A trust -U janus "$folder/data" >/dev/null
+    as_user "$folder" "$bin/pg_ctl" start --silent -D "$folder/data" -l "$folder/log" \
+        -o "-h '' -k $folder -c dynamic_shared_memory_type=mmap"
+    ;;
+kill)
+    [[ -f "$folder/data/postmaster.pid" ]] || exit 0
+    # The first process is stopped before its children are listed, so that it makes no new ones.
+    first=$(head -1 "$folder/data/postmaster.pid")
+    kill -STOP "$first"
+    processes="$first $(pgrep -P "$first" | xargs)"
+    # shellcheck disable=SC2086
+    kill -KILL $processes
+    while ps -o stat= -p "$processes" | grep -qv Z; do :; done
+    ipcrm -m "$(awk 'NR == 7 { print $2 }' "$folder/data/postmaster.pid")"
+    rm -f "$folder/data/postmaster.pid" "$folder"/.s.PGSQL.*
+    ;;
+copy) as_user "$3" "$bin/pg_basebackup" --no-sync -c fast -h "$folder" -U janus -D "$3/data" ;;
+sql) "$bin/psql" -XqAt -h "$folder" -U janus postgres -c "$3" ;;
+esac

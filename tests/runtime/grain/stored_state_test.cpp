@@ -1,0 +1,272 @@
+// Whatever is done to a state, its snapshot and its changes together are its encoding.
+
+#include <catch2/catch.hpp>
+
+#include <janus/codec.hpp>
+
+#include "codec/change_log.hpp"
+#include "grain/stored_state.hpp"
+#include "sim/seeded_random.hpp"
+#include "store/memory_row.hpp"
+
+namespace stored_state_test {
+
+using boost::serialization::make_nvp;
+using janus::String;
+using namespace janus::detail;
+using Numbers = janus::List<std::int64_t>;
+
+struct Inner {
+    Numbers list;
+    String text;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& make_nvp("list", list) & make_nvp("text", text);
+    }
+};
+
+struct Values {
+    janus::HashMap<std::int64_t, Inner> map;
+    janus::Set<std::int64_t> set;
+    janus::Deque<janus::Option<std::int64_t>> deque;
+    Numbers list;
+    Inner inner;
+    String ballast = String("x").repeat(4'000);
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& make_nvp("map", map) & make_nvp("set", set) & make_nvp("deque", deque);
+        archive& make_nvp("list", list) & make_nvp("inner", inner) & make_nvp("ballast", ballast);
+    }
+};
+
+// A grain without an actor around it.
+template <class State> class Kept final : public LiveState {
+public:
+    State values;
+    janus::StoreRow row;
+    std::size_t encodings = 0;
+    std::size_t appends = 0;
+
+    Kept() { wake(); }
+
+    void wake()
+    {
+        janus::StoreRow loaded = row;
+        stored_ = {};
+        REQUIRE(stored_.load(loaded));
+        values = {};
+        read(loaded.bytes);
+        stored_.begin(*this, loaded.bytes);
+    }
+    void reload() { read(stored_.rewind()); }
+    // How many bytes were written.
+    std::size_t commit(Moment moment = Moment::at_rest)
+    {
+        janus::StoreWrite write;
+        if (stored_.has_changed(*this, moment)) {
+            stored_.write(*this, moment, write);
+            write.expect_etag = row.etag;
+            commit_to(row, write);
+            appends += write.appends ? 1 : 0;
+            REQUIRE_FALSE(stored_.has_changed(*this, moment));
+        }
+        return write.bytes.size();
+    }
+    bool is_stored()
+    {
+        janus::StoreRow loaded = row;
+        return StoredState().load(loaded) && loaded.bytes == encoded();
+    }
+
+    std::string encoded() override
+    {
+        ++encodings;
+        janus::StateWriter writer(&unknown_);
+        writer.write_record(values);
+        return writer.take();
+    }
+    void show(StateParts& parts) override { values.serialize(parts, 0); }
+    janus::UnknownFields& unknown_fields() override { return unknown_; }
+
+private:
+    void read(std::string_view bytes)
+    {
+        janus::StateReader reader(bytes);
+        reader.read_record(values);
+        REQUIRE(reader.reason() == "");
+        unknown_ = reader.take_unknown();
+    }
+
+    StoredState stored_;
+    janus::UnknownFields unknown_;
+};
+
+// Every way to change a collection, and to put another one in its place.
+void change(Values& v, Values& copy, SeededRandom& random)
+{
+    auto const n = static_cast<std::int64_t>(random.next() >> 59);
+    auto const in = [n](auto const& all) { return n < all.len(); };
+    bool const rarely = random.next() >> 61 == 0;
+    std::function<void()> const ways[] = {
+        [&] {
+            v.map.set(n, {{n}, "new"});
+        },
+        [&] { v.map.contains(n) ? v.map[n].list.push(n) : void(); },
+        [&] { v.map.remove(n); },
+        [&] { v.set.insert(n); },
+        [&] { v.set.remove(n); },
+        [&] { v.deque.push_back(n); },
+        [&] { v.deque.push_front(janus::none); },
+        [&] { n % 2 == 0 ? v.deque.pop_back() : v.deque.pop_front(); },
+        [&] { in(v.deque) ? void(v.deque[n] = -n) : void(v.deque.pop_front()); },
+        [&] { v.list.push(n); },
+        [&] {
+            v.list.extend({n, n + 1});
+        },
+        [&] { v.list.pop(); },
+        [&] { in(v.list) ? ++v.list[n] : 0; },
+        [&] { in(v.list) ? v.list.remove(rarely ? n : 0) : 0; },
+        [&] { in(v.list) && rarely ? v.list.insert(n, 7) : v.inner.list.push(n); },
+        [&] { in(v.list) && rarely ? ++janus::Slice<std::int64_t>(v.list)[n] : 0; },
+        [&] { rarely ? v.list.sort() : void(v.inner.text = janus::to_text(n)); },
+        [&] { rarely ? v.list.reverse() : void(copy.list.push(n)); },
+        [&] { rarely ? std::swap(v.list, v.inner.list) : void(copy.map.remove(n)); },
+        [&] { rarely ? void(v.inner.list = v.list) : void(copy = v); },
+        [&] { rarely ? void(v = copy) : void(); },
+        [&] { n == 0 && rarely ? void(v = {}) : void(); },
+    };
+    ways[(random.next() >> 32) % std::size(ways)]();
+}
+
+TEST_CASE("after any changes the store has the state", "[grain][changes]")
+{
+    std::size_t appends = 0;
+    for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+        SeededRandom random(mixed(seed));
+        Kept<Values> grain;
+        Values copy;
+        grain.values.ballast = grain.values.ballast + "y";
+        grain.commit();
+        for (int turn = 0; turn < 400; ++turn) {
+            std::uint64_t const choice = (random.next() >> 32) % 100;
+            for (std::uint64_t i = choice == 0 ? 600 : random.next() >> 62; i > 0; --i) {
+                change(grain.values, copy, random);
+            }
+            choice == 1 ? grain.wake() : choice == 2 ? grain.reload() : void();
+            grain.commit(choice > 60 ? Moment::mid_turn : Moment::at_rest);
+            CAPTURE(seed, turn);
+            REQUIRE(grain.is_stored());
+        }
+        appends += grain.appends;
+    }
+    CHECK(appends > 2'000);
+}
+
+TEST_CASE("a commit costs what has changed, and reading nothing", "[grain][changes]")
+{
+    Kept<Values> grain;
+    auto const add = [&v = grain.values](std::int64_t n) {
+        v.map.set(n, {});
+        v.set.insert(n);
+        v.deque.push_front(n);
+        v.list.push(n);
+        v.inner.list.push(n);
+    };
+    for (std::int64_t n = 0; n < 3'000; ++n) {
+        add(n);
+    }
+    std::size_t const whole = grain.commit();
+    grain.encodings = 0;
+    CHECK(grain.values.map.at(5).text.len() + grain.values.list.at(5) == 5);
+    CHECK(grain.commit() == 0);
+    for (std::int64_t n = 3'000; n < 3'100; ++n) {
+        Values const sent = n % 50 == 0 ? grain.values : Values();
+        add(n);
+        grain.values.list.remove(0);
+        REQUIRE(grain.commit() < 150);
+    }
+    CHECK(grain.encodings == 0);
+    for (int i = 0; i < 6'000; ++i) {
+        ++grain.values.list[7];
+        grain.commit();
+        REQUIRE(grain.row.bytes.size() < 2 * whole);
+    }
+    CHECK(grain.is_stored());
+}
+
+TEST_CASE("what is written through a reference after a commit is stored", "[grain][changes]")
+{
+    Kept<Values> grain;
+    grain.values.map.set(1, {});
+    grain.commit();
+    Inner& held = grain.values.map[1];
+    for (int i = 0; i < 200; ++i) { // past the next snapshot
+        held.list.push(i);
+        grain.commit(Moment::mid_turn);
+        REQUIRE(grain.is_stored());
+    }
+}
+
+struct OlderInner {
+    Numbers list;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& make_nvp("list", list);
+    }
+};
+
+struct OlderValues {
+    janus::HashMap<std::int64_t, OlderInner> map;
+    OlderInner inner;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& make_nvp("map", map) & make_nvp("inner", inner);
+    }
+};
+
+TEST_CASE("an older program reads the changes of a newer one and loses none", "[grain][changes]")
+{
+    Kept<Values> newer;
+    Kept<OlderValues> older;
+    for (std::int64_t n = 0; n < 3; ++n) {
+        newer.values.map.set(n, newer.values.inner = {{n}, "unknown"});
+        newer.values.set.insert(n);
+        newer.commit();
+    }
+    older.row = newer.row;
+    older.wake();
+    for (std::int64_t n = 0; n < 3; ++n) {
+        older.values.map[n].list.push(9);
+        older.values.inner.list.push(9);
+        older.commit();
+    }
+    REQUIRE((newer.appends == 2 && older.appends == 2));
+    newer.row = older.row;
+    newer.wake();
+    CHECK(janus::to_text(newer.values.map.at(2)) == R"( { list: [2, 9], text: "unknown" })");
+    CHECK(janus::to_text(newer.values.inner) == R"( { list: [2, 9, 9, 9], text: "unknown" })");
+    CHECK(newer.values.set.len() == 3);
+}
+
+TEST_CASE("any damaged byte and any lost change is noticed", "[grain][changes]")
+{
+    Kept<Values> grain;
+    grain.values.ballast = String("x").repeat(1'000);
+    for (std::int64_t n = 0; n < 6; ++n) {
+        grain.values.deque.push_back(n);
+        grain.values.inner.list.push(n);
+        grain.commit();
+    }
+    REQUIRE(grain.appends == 5);
+    for (std::size_t at = 0; at < grain.row.bytes.size(); ++at) {
+        for (int const bits : {0x01, 0x06, 0x80, 0}) {
+            janus::StoreRow damaged = grain.row;
+            bits == 0 ? damaged.bytes.resize(at)
+                      : void(damaged.bytes[at] ^= static_cast<char>(bits));
+            REQUIRE_FALSE(StoredState().load(damaged));
+            fold_changes(damaged.bytes); // safe also without the checksum
+        }
+    }
+}
+
+} // namespace stored_state_test

@@ -1,0 +1,120 @@
+// What only a server can do to a store: die, hang, be replaced, be set up wrongly.
+
+#include "postgresql_server.hpp"
+#include "store_calls.hpp"
+
+namespace postgresql_test {
+
+using Catch::Contains;
+using janus::StoreStatus;
+using namespace store_calls;
+
+janus::StoreKey const account{"t", "k"};
+
+// The first call after a loss may be the one that notices it.
+janus::StoreRow row_after_loss(janus::Store& store)
+{
+    load(store, account);
+    janus::LoadResult const result = load(store, account);
+    INFO(result.fault.text);
+    REQUIRE(result.status == StoreStatus::done);
+    return result.row;
+}
+
+TEST_CASE("a killed server fails calls with its reason, and has lost nothing", "[store]")
+{
+    PostgresqlServer const server;
+    auto const store = server.open();
+    load(*store, account);
+    REQUIRE(commit(*store, write_of(account, 0, 1, "a")).status == StoreStatus::done);
+    server.tell("kill");
+    CHECK(load(*store, account).status == StoreStatus::unavailable);
+    janus::CommitResult const refused = commit(*store, write_of(account, 1, 1, "b"));
+    CHECK(refused.status == StoreStatus::unavailable);
+    CHECK_THAT(refused.fault.text, Contains("Check that the server runs"));
+    server.tell("start");
+    CHECK(row_after_loss(*store).bytes == "a");
+    CHECK(load(*server.open(), account).status == StoreStatus::elsewhere);
+    CHECK(store->types({}).at(0).name == "t");
+}
+
+TEST_CASE("a commit that never ends is unknown, and the row tells later", "[store]")
+{
+    PostgresqlServer const server;
+    server.open();
+    server.tell("sql", "ALTER SYSTEM SET synchronous_standby_names = 'absent'");
+    server.tell("sql", "ALTER ROLE janus SET synchronous_commit = local");
+    // Only a write waits for the standby.
+    server.tell("sql", "ALTER TABLE janus_grains ADD CHECK (CASE WHEN etag = 0 THEN true ELSE"
+                       " set_config('synchronous_commit', 'on', true) = 'on' END)");
+    server.tell("kill");
+    server.tell("start");
+    auto const store = server.open();
+    load(*store, account);
+    CHECK(commit(*store, write_of(account, 0, 1, "a")).status == StoreStatus::unknown);
+    CHECK(load(*store, account).row.write_id == 77);
+}
+
+TEST_CASE("after a failover that forgets, nothing is written on what was lost", "[store]")
+{
+    PostgresqlServer const first;
+    TemporaryFolder const links;
+    auto const store = janus::open_store(first.url() + "," + links.file("second"), "test");
+    load(*store, account);
+    commit(*store, write_of(account, 0, 1, "copied"));
+    PostgresqlServer const second(&first);
+    std::filesystem::create_symlink(second.host(), links.file("second"));
+    commit(*store, write_of(account, 1, 1, "forgotten"));
+    first.tell("kill");
+    CHECK(row_after_loss(*store).bytes == "copied");
+    janus::CommitResult const refused = commit(*store, write_of(account, 2, 1, "next"));
+    CHECK(refused.status == StoreStatus::conflict);
+    CHECK_THAT(refused.fault.text, Contains("has lost writes"));
+    CHECK(commit(*store, write_of(account, 1, 1, "anew")).status == StoreStatus::done);
+}
+
+TEST_CASE("a row that the server refuses fails alone", "[store]")
+{
+    PostgresqlServer const server;
+    int done = 0;
+    auto const store = server.open();
+    server.tell("sql", "ALTER TABLE janus_grains ADD CHECK (key <> '37')");
+    for (int i = 0; i < 100; ++i) {
+        store->load({"t", std::to_string(i)}, [&](janus::LoadResult result) {
+            done += result.status == StoreStatus::done ? 1 : 0;
+        });
+    }
+    CHECK(load(*store, {"t", "37"}).fault.of_row);
+    CHECK(done == 99);
+}
+
+TEST_CASE("programs that start together make the tables once", "[store]")
+{
+    PostgresqlServer const server;
+    std::vector<std::future<std::unique_ptr<janus::Store>>> starts;
+    for (int i = 0; i < 6; ++i) {
+        starts.push_back(std::async(std::launch::async, [&] { return server.open(); }));
+    }
+    for (auto& start : starts) {
+        CHECK_NOTHROW(start.get());
+    }
+}
+
+TEST_CASE("a server that cannot be used is refused with the remedy", "[store]")
+{
+    PostgresqlServer const server;
+    server.tell("sql", "CREATE ROLE guest LOGIN");
+    CHECK_THROWS_WITH(janus::open_store(server.url() + "&user=guest", ""),
+                      Contains("Let the user"));
+    server.tell("sql", "ALTER ROLE janus SET synchronous_commit = off");
+    CHECK_THROWS_WITH(server.open(), Contains("loses acknowledged writes"));
+    server.tell("sql", "UPDATE janus_format SET version = 99");
+    CHECK_THROWS_WITH(server.open(), Contains("newer Janus"));
+    for (char const* const url :
+         {"postgresql://ann:secret@/shop?host=/nowhere",
+          "postgresql:///shop?host=/nowhere&password=secret", "postgresql://ann:secret@[/shop"}) {
+        CHECK_THROWS_WITH(janus::open_store(url, ""), Contains("shop") && !Contains("secret"));
+    }
+}
+
+} // namespace postgresql_test

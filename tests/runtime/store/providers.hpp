@@ -1,0 +1,23 @@
+#pragma once
+// Each kind of store, new for one test. PostgresqlServer is one too.
+
+#include "postgresql_server.hpp"
+#include "sim/model_store.hpp"
+#include "temporary_folder.hpp"
+
+struct MemoryProvider {
+    std::unique_ptr<janus::Store> open() { return janus::open_memory_store(); }
+};
+
+struct ModelProvider {
+    janus::detail::ModelStore model;
+    std::unique_ptr<janus::Store> open() { return model.open(1); }
+};
+
+struct SqliteProvider {
+    TemporaryFolder folder;
+    std::unique_ptr<janus::Store> open()
+    {
+        return janus::open_store(folder.file("store.db"), "test");
+    }
+};
