@@ -29,6 +29,7 @@ if(TARGET janus_runtime)
   install(TARGETS janus_runtime EXPORT JanusRuntimeTargets
     ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT Runtime
     FILE_SET HEADERS DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT Runtime)
+  install(TARGETS janus-state RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT Runtime)
   install(EXPORT JanusRuntimeTargets NAMESPACE janus::
     DESTINATION "${package_dir}" COMPONENT Runtime)
   install(FILES "${CMAKE_CURRENT_BINARY_DIR}/package/toolchain-$<CONFIG>.txt"

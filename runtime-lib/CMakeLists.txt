@@ -52,3 +52,11 @@ if(JANUS_BACKTRACE_LIBRARY)
   target_compile_definitions(janus_runtime PRIVATE JANUS_HAS_LIBBACKTRACE=1)
 endif()
 janus_write_toolchains(janus_runtime ${libraries})
+
+# janus-state: behind `janusc state` and `janusc schema diff`.
+janus_folder_sources(tool_sources "${CMAKE_CURRENT_SOURCE_DIR}/tool")
+add_executable(janus-state ${tool_sources})
+janus_own_target(janus-state)
+janus_compile_together(janus-state ${tool_sources})
+target_include_directories(janus-state PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/src")
+target_link_libraries(janus-state PRIVATE janus_runtime ZLIB::ZLIB fmt::fmt)

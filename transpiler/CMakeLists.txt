@@ -60,7 +60,7 @@ if(TARGET janus_allocation)
 endif()
 
 # What `cmake --install` takes; no tests, no examples.
-add_custom_target(janus_installed DEPENDS janusc janus_runtime)
+add_custom_target(janus_installed DEPENDS janusc janus_runtime janus-state)
 
 # What makes the first `janusc run` as quick as later ones. A project that embeds Janus has no use
 # for it.

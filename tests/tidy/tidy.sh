@@ -117,7 +117,7 @@ task: values seams memory scheduler message actor
 wire: values seams codec memory scheduler message actor
 peer: values codec seams message actor wire
 store: values seams codec
-grain: values codec seams memory scheduler message actor store
+grain: values codec seams memory scheduler message actor task store
 supervision: values seams message actor grain
 files: values seams scheduler message actor task
 net: values json seams scheduler message actor task

@@ -52,10 +52,10 @@ BuildCache cache_of(CommandLine const& line)
 
 int cache_command(CommandLine const& line)
 {
-    if (line.cache_action == "precompile")
+    if (line.action == "precompile")
         return precompile_for_installation();
     BuildCache const cache = cache_of(line);
-    if (line.cache_action == "clear") {
+    if (line.action == "clear") {
         BuildCache{cache.folder(), 0}.trim();
         if (auto const problem = cache.prepare())
             return fail("cannot clear '" + cache.folder().string() + "': " + *problem);

@@ -12,7 +12,7 @@
 
 namespace janus::driver {
 
-enum class Command { compile, check, emit, run, test, fmt, explain, dump, cache };
+enum class Command { compile, check, emit, run, test, fmt, explain, dump, cache, state, schema };
 
 struct CommandLine {
     Command command{};
@@ -32,7 +32,8 @@ struct CommandLine {
     BuildMode mode = BuildMode::quick;          // run and test: --release, --gdb
     bool watches = false;                       // run and test: --watch
     std::optional<std::uintmax_t> cache_size;   // bytes
-    std::string cache_action;                   // cache
+    std::string action;                         // cache, state and schema
+    std::vector<std::string> operands;          // behind it
 };
 
 /// janusc has said what there was to say and ends with this code.

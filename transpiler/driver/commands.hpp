@@ -14,6 +14,9 @@ int emit_command(CommandLine const& line);
 int fmt_command(CommandLine const& line);
 int explain_command(CommandLine const& line);
 int dump_command(CommandLine const& line);
+/// Both become the program `janus-state`, but for `schema show`.
+int state_command(CommandLine const& line);
+int schema_command(CommandLine const& line);
 int cache_command(CommandLine const& line);
 /// Comes back only if the program could not be started, or after `--watch`.
 int run_command(CommandLine const& line);

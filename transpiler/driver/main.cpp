@@ -24,6 +24,10 @@ static int run(CommandLine& line)
         return explain_command(line);
     case Command::dump:
         return dump_command(line);
+    case Command::state:
+        return state_command(line);
+    case Command::schema:
+        return schema_command(line);
     case Command::cache:
         return cache_command(line);
     case Command::run:

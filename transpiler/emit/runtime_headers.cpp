@@ -31,7 +31,7 @@ constexpr std::array headers{
                         "open_file read_file* remove_file rename_file run write_file* "},
     Header{"grain.hpp",
            " Cache DeactivationReason OldState Persist Unknown activate deactivate grain "
-           "grain_* key_in_namespace state_unchanged "},
+           "GrainSchema grain_* key_in_namespace state_unchanged "},
     Header{"http.hpp", " Http* http_* "},
     Header{"json.hpp", " Json* json_* to_json "},
     Header{"nursery.hpp", " Nursery* SpawnedTask open_nursery spawn_sharing_task spawn_task "},

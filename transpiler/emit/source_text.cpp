@@ -86,8 +86,14 @@ std::string tables_text(cpp::Unit const& unit)
         for (cpp::DataType const& type : unit.types)
             text += wire_text(type);
     }
-    for (cpp::Actor const& actor : unit.actors)
+    for (cpp::Actor const& actor : unit.actors) {
         text += grain_type_text(actor);
+        if (!actor.schema.empty() && actor.template_head.empty())
+            text += "\n" + render("grain_schema.cpp.in", {{"namespace", unit.name_space},
+                                                          {"grain", actor.name},
+                                                          {"name", actor.stored_name},
+                                                          {"schema", actor.schema}});
+    }
     return text;
 }
 

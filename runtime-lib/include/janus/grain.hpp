@@ -25,6 +25,28 @@ namespace detail {
 
 void wake_grain_up(Address grain);
 void put_grain_to_sleep(Address grain);
+// Encoded keys, see `grain_keys`. `after` is one, or empty; `fits` says which the program can read.
+Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string after,
+                                      std::int64_t limit, bool (*fits)(std::string_view key));
+
+// `Key` is the tuple of a grain's parameters; `K` the same, or its only part.
+template <class K, class Key>
+Task<Result<List<K>>> keys_as(String type, String prefix, Option<K> after, std::int64_t limit)
+{
+    bool (*const fits)(std::string_view) = [](auto key) { return decode<Key>(key).is_some(); };
+    std::string const last = after ? encoded_key(encode(Key(*after))) : std::string();
+    auto listing = stored_keys(type, prefix, last, limit, fits);
+    Result<List<Bytes>> found = co_await listing;
+    if (found.is_error()) {
+        co_return std::move(found).failure();
+    }
+    List<K> keys;
+    for (Bytes const& key : *found) {
+        keys.push(std::make_from_tuple<K>(*decode<Key>(key.view())));
+    }
+    co_return keys;
+}
+
 template <class T, class... Parts>
 ActorRef<typename actor_traits<T>::message> grain_in(Runtime& runtime, Parts&&... parts)
 {
@@ -52,6 +74,27 @@ template <class T, class... Parts> auto activate(Parts&&... parts)
     detail::wake_grain_up(ref.address());
     return ref;
 }
+
+// `Account.all(…)`: the next keys of the grains of a stored type that have state, in the store's
+// order; fewer than `limit` only at the end. A prefix is that of the key's first part, a String.
+// Wakes nobody and asks no other node. Fails with StorageFailed.
+template <class K> auto grain_keys(String type, String prefix, Option<K> after, std::int64_t limit)
+{
+    return detail::keys_as<K, std::tuple<K>>(type, prefix, after, limit);
+}
+// The same for keys of several parts.
+template <class Key>
+auto grain_key_tuples(String type, String prefix, Option<Key> after, std::int64_t limit)
+{
+    return detail::keys_as<Key, Key>(type, prefix, after, limit);
+}
+
+// The names and types in a grain's state, as `janusc schema show` prints them. A program leaves
+// them in its store for `janusc state`. Made before `main`, of literals.
+class GrainSchema {
+public:
+    GrainSchema(std::string_view type, std::string_view json);
+};
 
 // `a.deactivate()`: it handles what it has, is stored, and sleeps until the next message.
 template <class M> void deactivate(ActorRef<M> const& grain)

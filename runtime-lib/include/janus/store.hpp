@@ -20,7 +20,7 @@ struct StoreKey {
     std::string type; // stored type name
     std::string key;  // encoded key tuple
 
-    friend bool operator==(StoreKey const&, StoreKey const&) = default;
+    friend auto operator<=>(StoreKey const&, StoreKey const&) = default;
 };
 
 struct StoreRow {
@@ -32,7 +32,9 @@ struct StoreRow {
     std::uint64_t write_id = 0;
     std::int64_t stored_at = 0; // milliseconds since 1970
     std::uint32_t revision = 0;
-    std::uint64_t checksum = 0; // as its last write gave it
+    std::uint64_t checksum = 0;     // as its last write gave it
+    std::int64_t next_reminder = 0; // likewise
+    std::uint64_t owner = 0;        // 0: nobody
 };
 
 enum class StoreStatus : std::uint8_t {
@@ -63,15 +65,29 @@ struct StoreWrite {
     std::uint64_t write_id = 0; // random; tells the writer its own write
     std::int64_t stored_at = 0;
     std::uint32_t revision = 1;
+    std::int64_t next_reminder = 0; // milliseconds since 1970; 0 is none
     bool erase = false;
     bool appends = false;       // to the bytes of a row that has state; it costs only what it adds
     std::uint64_t checksum = 0; // of all bytes of the row afterwards; 0 is none
-    std::string bytes;
+    std::string bytes = {};
 };
 
 struct CommitResult {
     StoreStatus status = StoreStatus::unavailable;
     std::uint64_t etag = 0; // of the row, if ok
+    StoreFault fault = {};
+};
+
+// The row as `read` has shown it.
+struct StoreClaim {
+    StoreKey key;
+    std::uint64_t from = 0; // its owner
+    std::uint64_t epoch = 0;
+};
+
+struct ListResult {
+    StoreStatus status = StoreStatus::unavailable;
+    std::vector<StoreKey> keys = {};
     StoreFault fault = {};
 };
 
@@ -105,6 +121,7 @@ public:
 class Store {
 public:
     using Loaded = std::function<void(LoadResult)>;
+    using Listed = std::function<void(ListResult)>;
     using Committed = std::function<void(CommitResult)>;
 
     Store() = default;
@@ -113,8 +130,18 @@ public:
     // Finishes what was asked for; all `done` have run afterwards.
     virtual ~Store() = default;
 
-    // Reads a row and makes this process its owner, also where nothing was stored yet. A row that
-    // exists and belonged to a process that has ended gets a higher epoch.
+    // Changes nothing, whoever owns the row.
+    virtual void read(StoreKey key, Loaded done) = 0;
+    // Takes the row over, from a living owner too, unless owner or epoch have changed (`conflict`).
+    // Nothing that the former owner writes lands afterwards.
+    virtual void claim(StoreClaim claim, Loaded done) = 0;
+    // The first rows with state from this key on, in the order of types and keys as bytes.
+    virtual void list(StoreKey from, std::size_t limit, Listed done) = 0;
+    // The first rows whose next reminder is not after `until`, the earliest first.
+    virtual void due(std::int64_t until, std::size_t limit, Listed done) = 0;
+    // `read` and `claim` in one step, where the store knows who lives. Makes this process the
+    // owner, also where nothing was stored yet. A row that exists and belonged to a process that
+    // has ended gets a higher epoch.
     virtual void load(StoreKey key, Loaded done) = 0;
     // Of a row that was loaded. What is asked for one key happens in that order.
     virtual void commit(StoreWrite write, Committed done) = 0;

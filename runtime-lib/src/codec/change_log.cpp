@@ -16,12 +16,6 @@ constexpr std::uint64_t change_key =
 
 enum Operation : unsigned { replace_field, put_element, remove_element };
 
-void append_counted(std::string& out, std::string_view bytes)
-{
-    append_varint(out, bytes.size());
-    out += bytes;
-}
-
 void append_operation(std::string& out, FieldPath path, Operation operation)
 {
     append_varint(out, path.size());

@@ -11,6 +11,12 @@ void append_varint(std::string& out, u128 value)
     out += static_cast<char>(value);
 }
 
+void append_counted(std::string& out, std::string_view bytes)
+{
+    append_varint(out, bytes.size());
+    out += bytes;
+}
+
 void append_fixed(std::string& out, std::uint64_t value, int bytes)
 {
     for (int i = 0; i < bytes; ++i) {

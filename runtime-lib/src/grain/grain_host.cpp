@@ -10,6 +10,7 @@
 
 #include "actor/extras.hpp"
 #include "actor/lifecycle.hpp"
+#include "grain/schemas.hpp"
 #include "grain/unread_state.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
@@ -238,6 +239,9 @@ Store& GrainHost::store()
             store_ = make_faulty(std::move(store_), *faults);
         }
         warn_of_unread_state(runtime_.log(), *store_, program_);
+        if (store_->traits().shared) {
+            publish_schemas(*store_, runtime_.clock().wall_nanoseconds() / 1'000'000);
+        }
     }
     return *store_;
 }

@@ -12,6 +12,7 @@
 #include <janus/values/text.hpp>
 
 #include "grain/grain_host.hpp"
+#include "grain/schemas.hpp"
 
 namespace janus::detail {
 
@@ -136,7 +137,8 @@ void warn_of_unread_state(Log& log, Store& store, std::string const& program)
         user.types.emplace_back(type->name);
         user.types.insert(user.types.end(), type->older_names.begin(), type->older_names.end());
     }
-    std::vector<StoredType> const stored = store.types(user);
+    std::vector<StoredType> stored = store.types(user);
+    std::erase_if(stored, [](StoredType const& type) { return type.name == schema_type; });
     for (StoredType const& type : stored) {
         if (std::string const line = complaint(type, stored, types); !line.empty()) {
             log.write(LogLevel::warning, line);

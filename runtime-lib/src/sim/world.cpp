@@ -43,14 +43,14 @@ namespace {
 
 class ModelStores final : public Stores {
 public:
-    ModelStores(ModelStore& model, std::size_t node) : model_(model), node_(node) {}
+    ModelStores(MemoryRows& model, std::size_t node) : model_(model), node_(node) {}
     std::unique_ptr<Store> open(std::string const&, std::string const&) override
     {
         return model_.open(id_of(node_));
     }
 
 private:
-    ModelStore& model_;
+    MemoryRows& model_;
     std::size_t const node_;
 };
 

@@ -15,9 +15,9 @@
 #include <janus/system.hpp>
 
 #include "sim/model_placement.hpp"
-#include "sim/model_store.hpp"
 #include "sim/sim_executor.hpp"
 #include "sim/sim_network.hpp"
+#include "store/memory_store.hpp"
 
 namespace janus::detail {
 
@@ -89,7 +89,7 @@ private:
     Timeline& timeline_;
     SeededRandom random_;
     SimNetwork network_;
-    ModelStore store_;
+    MemoryRows store_;
     ModelPlacement::Hosts hosts_;
     std::string violation_;
     std::vector<std::unique_ptr<Member>> nodes_;

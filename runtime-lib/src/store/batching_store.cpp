@@ -10,12 +10,38 @@ void BatchingStore::start()
     worker_ = &thread_.emplace([this] { return run_once(); });
 }
 
+void BatchingStore::read(StoreKey key, Loaded done)
+{
+    enqueue({.call = Call::read, .write = {std::move(key)}, .loaded = std::move(done)});
+}
+
+void BatchingStore::claim(StoreClaim claim, Loaded done)
+{
+    enqueue({.call = Call::claim,
+             .write = {.key = std::move(claim.key), .epoch = claim.epoch},
+             .from = claim.from,
+             .loaded = std::move(done)});
+}
+
 void BatchingStore::load(StoreKey key, Loaded done)
 {
-    Request request;
-    request.write.key = std::move(key);
-    request.loaded = std::move(done);
-    enqueue(std::move(request));
+    enqueue({.call = Call::load, .write = {std::move(key)}, .loaded = std::move(done)});
+}
+
+void BatchingStore::list(StoreKey from, std::size_t limit, Listed done)
+{
+    enqueue({.call = Call::list,
+             .write = {std::move(from)},
+             .limit = limit,
+             .listed = std::move(done)});
+}
+
+void BatchingStore::due(std::int64_t until, std::size_t limit, Listed done)
+{
+    enqueue({.call = Call::due,
+             .write = {.key = {}, .next_reminder = until},
+             .limit = limit,
+             .listed = std::move(done)});
 }
 
 void BatchingStore::commit(StoreWrite write, Committed done)
@@ -25,17 +51,12 @@ void BatchingStore::commit(StoreWrite write, Committed done)
                                  std::to_string(max_value_ >> 20) + " MiB. Split the grain.";
         return done({StoreStatus::unavailable, 0, {text, true}});
     }
-    Request request;
-    request.write = std::move(write);
-    request.committed = std::move(done);
-    enqueue(std::move(request));
+    enqueue({.call = Call::commit, .write = std::move(write), .committed = std::move(done)});
 }
 
 void BatchingStore::release(StoreKey key)
 {
-    Request request;
-    request.write.key = std::move(key);
-    enqueue(std::move(request));
+    enqueue({.call = Call::release, .write = {std::move(key)}});
 }
 
 void BatchingStore::enqueue(Request request)
@@ -72,6 +93,8 @@ bool BatchingStore::run_once()
             request.loaded(std::move(request.load_result));
         } else if (request.committed) {
             request.committed(std::move(request.commit_result));
+        } else if (request.listed) {
+            request.listed(std::move(request.list_result));
         }
     }
     return true;
@@ -80,7 +103,10 @@ bool BatchingStore::run_once()
 void BatchingStore::fail(Requests requests, StoreFault const& fault, bool is_open)
 {
     for (Request& request : requests) {
-        request.load_result = LoadResult{StoreStatus::unavailable, {}, 0, fault};
+        request.list_result = ListResult{StoreStatus::unavailable, {}, fault};
+        bool const may_own = is_open && request.call == Call::claim;
+        request.load_result =
+            LoadResult{may_own ? StoreStatus::unknown : StoreStatus::unavailable, {}, 0, fault};
         request.commit_result =
             CommitResult{is_open ? StoreStatus::unknown : StoreStatus::unavailable, 0, fault};
     }

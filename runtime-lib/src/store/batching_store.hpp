@@ -16,19 +16,29 @@ namespace janus::detail {
 
 class BatchingStore : public Store {
 public:
+    void read(StoreKey key, Loaded done) final;
+    void claim(StoreClaim claim, Loaded done) final;
+    void list(StoreKey from, std::size_t limit, Listed done) final;
+    void due(std::int64_t until, std::size_t limit, Listed done) final;
     void load(StoreKey key, Loaded done) final;
     void commit(StoreWrite write, Committed done) final;
     void release(StoreKey key) final;
     StoreTraits traits() const final { return {true, true, max_value_, max_batch}; }
 
 protected:
-    // A load, a write or a release, and then its result.
+    enum class Call : std::uint8_t { read, claim, load, commit, release, list, due };
+    // A call, and then its result.
     struct Request {
-        StoreWrite write;
-        Loaded loaded;
-        Committed committed;
-        LoadResult load_result;
-        CommitResult commit_result;
+        Call call;
+        StoreWrite write;       // all have its key; `claim` its epoch, `due` its reminder too
+        std::uint64_t from = 0; // of `claim`
+        std::uint64_t limit = 0;
+        Loaded loaded = {};
+        Committed committed = {};
+        Listed listed = {};
+        LoadResult load_result = {};
+        CommitResult commit_result = {};
+        ListResult list_result = {};
     };
     using Requests = std::span<Request>;
 

@@ -26,7 +26,9 @@ public:
     void commit(StoreWrite write, Committed done) override
     {
         if (faults_.strikes(Faults::Site::commit_is_late)) {
+            ++late_commits_;
             faults_.later([this, write = std::move(write), done = std::move(done)]() mutable {
+                --late_commits_;
                 commit_now(std::move(write), std::move(done));
             });
             return;
@@ -34,7 +36,26 @@ public:
         commit_now(std::move(write), std::move(done));
     }
 
-    void release(StoreKey key) override { store_->release(std::move(key)); }
+    // Not before a commit that was put off: that would find no claim.
+    void release(StoreKey key) override
+    {
+        if (late_commits_ == 0) {
+            store_->release(std::move(key));
+        }
+    }
+    void read(StoreKey key, Loaded done) override { store_->read(std::move(key), std::move(done)); }
+    void claim(StoreClaim claim, Loaded done) override
+    {
+        store_->claim(std::move(claim), std::move(done));
+    }
+    void list(StoreKey from, std::size_t limit, Listed done) override
+    {
+        store_->list(std::move(from), limit, std::move(done));
+    }
+    void due(std::int64_t until, std::size_t limit, Listed done) override
+    {
+        store_->due(until, limit, std::move(done));
+    }
 
     std::vector<StoredType> types(StoreUser const& user) override { return store_->types(user); }
 
@@ -57,6 +78,7 @@ private:
 
     std::unique_ptr<Store> const store_;
     Faults& faults_;
+    std::size_t late_commits_ = 0;
 };
 
 } // namespace

@@ -1,5 +1,5 @@
 #pragma once
-// What a commit does to a row, for the stores that hold their rows in memory.
+// What a commit does to a row, where that is held in memory.
 
 #include <janus/store.hpp>
 
@@ -17,6 +17,7 @@ inline CommitResult commit_to(StoreRow& row, StoreWrite const& write)
         row.bytes = write.erase ? std::string() : write.bytes;
     }
     row.checksum = write.checksum;
+    row.next_reminder = write.next_reminder;
     row.write_id = write.write_id;
     row.stored_at = write.stored_at;
     row.revision = write.revision;

@@ -1,61 +1,122 @@
+#include "store/memory_store.hpp"
+
 #include <map>
 #include <utility>
-
-#include <janus/store.hpp>
 
 #include "seams/lock.hpp"
 #include "store/memory_row.hpp"
 
-namespace janus {
+namespace janus::detail {
 
-namespace {
+struct MemoryRows::Table {
+    Lock lock;
+    std::map<StoreKey, StoreRow> rows;
+};
 
-class MemoryStore final : public Store {
+class MemoryRows::View final : public Store {
 public:
+    View(std::shared_ptr<Table> table, std::uint64_t owner)
+        : table_(std::move(table)), rows_(table_->rows), owner_(owner)
+    {}
+
+    void read(StoreKey key, Loaded done) override
+    {
+        done(locked([&] {
+            return LoadResult{StoreStatus::done, rows_.contains(key) ? rows_[key] : StoreRow()};
+        }));
+    }
+    void claim(StoreClaim claim, Loaded done) override
+    {
+        done(locked([&] {
+            StoreRow& row = rows_[claim.key];
+            bool const is_as_read = row.owner == claim.from && row.epoch == claim.epoch;
+            return is_as_read ? take_over(row) : LoadResult{StoreStatus::conflict, {}};
+        }));
+    }
     void load(StoreKey key, Loaded done) override
     {
-        LoadResult result;
-        {
-            detail::LockGuard const guard(lock_);
-            result.status = StoreStatus::done;
-            auto const found = rows_.find({key.type, key.key});
-            if (found != rows_.end()) {
-                result.row = found->second;
-            } else {
-                result.row.epoch = 1;
-            }
-        }
-        done(std::move(result));
+        done(locked([&] {
+            StoreRow& row = rows_[key];
+            return row.owner == owner_ ? LoadResult{StoreStatus::done, row} : take_over(row);
+        }));
     }
-
     void commit(StoreWrite write, Committed done) override
     {
-        CommitResult result;
-        {
-            detail::LockGuard const guard(lock_);
-            StoreRow& row = rows_[{write.key.type, write.key.key}];
-            row.epoch = 1; // it never has another owner
-            result = detail::commit_to(row, write);
-        }
-        done(result);
+        done(locked([&] {
+            StoreRow& row = rows_[write.key];
+            return row.owner == owner_ ? commit_to(row, write)
+                                       : CommitResult{StoreStatus::conflict, row.etag};
+        }));
     }
-
-    void release(StoreKey) override {} // nobody else uses it
-
+    void release(StoreKey key) override
+    {
+        LockGuard const guard(table_->lock);
+        auto const found = rows_.find(key);
+        if (found != rows_.end() && found->second.owner == owner_ && found->second.etag == 0) {
+            rows_.erase(found);
+        }
+    }
+    void list(StoreKey from, std::size_t limit, Listed done) override
+    {
+        done(locked([&] {
+            ListResult found{StoreStatus::done};
+            for (auto row = rows_.lower_bound(from);
+                 row != rows_.end() && found.keys.size() < limit; ++row) {
+                if (row->second.has_state) {
+                    found.keys.push_back(row->first);
+                }
+            }
+            return found;
+        }));
+    }
+    void due(std::int64_t until, std::size_t limit, Listed done) override
+    {
+        done(locked([&] {
+            std::multimap<std::int64_t, StoreKey> all;
+            for (auto const& [key, row] : rows_) {
+                if (row.next_reminder != 0 && row.next_reminder <= until) {
+                    all.emplace(row.next_reminder, key);
+                }
+            }
+            ListResult found{StoreStatus::done};
+            for (auto one = all.begin(); one != all.end() && found.keys.size() < limit; ++one) {
+                found.keys.push_back(one->second);
+            }
+            return found;
+        }));
+    }
     std::vector<StoredType> types(StoreUser const&) override { return {}; } // it is new
-
     StoreTraits traits() const override { return {false, false, std::size_t{1} << 30, 1}; }
 
 private:
-    detail::Lock lock_;
-    std::map<std::pair<std::string, std::string>, StoreRow> rows_;
+    // Callbacks run outside of the lock: they may call again.
+    template <class F> auto locked(F work) -> decltype(work())
+    {
+        LockGuard const guard(table_->lock);
+        return work();
+    }
+    LoadResult take_over(StoreRow& row) const
+    {
+        row.owner = owner_;
+        ++row.epoch;
+        return {StoreStatus::done, row};
+    }
+
+    std::shared_ptr<Table> const table_;
+    std::map<StoreKey, StoreRow>& rows_;
+    std::uint64_t const owner_;
 };
 
-} // namespace
+MemoryRows::MemoryRows() : table_(std::make_shared<Table>()) {}
 
-std::unique_ptr<Store> open_memory_store()
+std::unique_ptr<Store> MemoryRows::open(std::uint64_t owner) const
 {
-    return std::make_unique<MemoryStore>();
+    return std::make_unique<View>(table_, owner);
 }
 
-} // namespace janus
+} // namespace janus::detail
+
+std::unique_ptr<janus::Store> janus::open_memory_store()
+{
+    return detail::MemoryRows().open(1);
+}

@@ -2,7 +2,7 @@
 // Each kind of store, new for one test. PostgresqlServer is one too.
 
 #include "postgresql_server.hpp"
-#include "sim/model_store.hpp"
+#include "store/memory_store.hpp"
 #include "temporary_folder.hpp"
 
 struct MemoryProvider {
@@ -10,8 +10,9 @@ struct MemoryProvider {
 };
 
 struct ModelProvider {
-    janus::detail::ModelStore model;
-    std::unique_ptr<janus::Store> open() { return model.open(1); }
+    janus::detail::MemoryRows model;
+    std::uint64_t nodes = 0;
+    std::unique_ptr<janus::Store> open() { return model.open(++nodes); }
 };
 
 struct SqliteProvider {

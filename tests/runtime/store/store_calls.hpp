@@ -18,19 +18,23 @@ template <class T> T wait_for(std::future<T> result)
     return result.get();
 }
 
-inline janus::LoadResult load(janus::Store& store, janus::StoreKey const& key)
+template <class Result, class Call, class... Arguments>
+Result result_of(janus::Store& store, Call call, Arguments... arguments)
 {
-    auto promise = std::make_shared<std::promise<janus::LoadResult>>();
-    store.load(key, [promise](janus::LoadResult result) { promise->set_value(std::move(result)); });
+    auto promise = std::make_shared<std::promise<Result>>();
+    (store.*call)(arguments...,
+                  [promise](Result result) { promise->set_value(std::move(result)); });
     return wait_for(promise->get_future());
 }
 
-inline janus::CommitResult commit(janus::Store& store, janus::StoreWrite write)
+inline janus::LoadResult load(janus::Store& store, janus::StoreKey const& key)
 {
-    auto promise = std::make_shared<std::promise<janus::CommitResult>>();
-    store.commit(std::move(write),
-                 [promise](janus::CommitResult result) { promise->set_value(result); });
-    return wait_for(promise->get_future());
+    return result_of<janus::LoadResult>(store, &janus::Store::load, key);
+}
+
+inline janus::CommitResult commit(janus::Store& store, janus::StoreWrite const& write)
+{
+    return result_of<janus::CommitResult>(store, &janus::Store::commit, write);
 }
 
 inline janus::StoreWrite write_of(janus::StoreKey key, std::uint64_t etag, std::uint64_t epoch,

@@ -19,6 +19,7 @@ using janus::StoreStatus;
 using janus::StoreWrite;
 using store_calls::commit;
 using store_calls::load;
+using store_calls::result_of;
 using store_calls::wait_for;
 using store_calls::write_of;
 
@@ -186,4 +187,56 @@ TEMPLATE_TEST_CASE("of many writes on one state one wins", "[store]", MemoryProv
     }
     CHECK(load(*store, {"t", "k"}).row.bytes == "200");
     CHECK(winners == std::vector<std::uint64_t>{0, 100, 200});
+}
+
+TEMPLATE_TEST_CASE("reading changes nothing and a claim shuts the owner out", "[store]",
+                   ModelProvider, SqliteProvider, PostgresqlServer)
+{
+    TestType provider;
+    auto const first = provider.open();
+    auto const second = provider.open();
+    StoreKey const key{"t", "k"};
+    auto const read = [&] { return result_of<LoadResult>(*second, &Store::read, key).row; };
+    auto const claim = [&](Store& store, janus::StoreRow const& seen) {
+        return result_of<LoadResult>(store, &Store::claim,
+                                     janus::StoreClaim{key, seen.owner, seen.epoch});
+    };
+    janus::StoreRow const none = read();
+    REQUIRE(claim(*first, none).status == StoreStatus::done);
+    CHECK(claim(*second, none).status == StoreStatus::conflict);
+    REQUIRE(commit(*first, write_of(key, 0, 1, "a")).status == StoreStatus::done);
+    janus::StoreRow const seen = read();
+    CHECK(seen.bytes == "a");
+    REQUIRE(commit(*first, write_of(key, 1, 1, "b")).status == StoreStatus::done);
+    janus::StoreRow const taken = claim(*second, seen).row;
+    CHECK((taken.bytes == "b" && taken.epoch == 2 && taken.owner != seen.owner));
+    CHECK(claim(*first, seen).status == StoreStatus::conflict);
+    for (std::uint64_t const epoch : {1U, 2U}) {
+        CHECK(commit(*first, write_of(key, 2, epoch, "stale")).status == StoreStatus::conflict);
+    }
+    CHECK(commit(*second, write_of(key, 2, 2, "c")).status == StoreStatus::done);
+}
+
+TEMPLATE_TEST_CASE("rows are listed by their keys and by their reminders", "[store]",
+                   MemoryProvider, SqliteProvider, PostgresqlServer)
+{
+    TestType provider;
+    auto const store = provider.open();
+    using Keys = std::vector<StoreKey>;
+    Keys const keys{{"T", "z"}, {"t", "a"}, {"t", "erased"}, {"t", "\xFF"}, {"u", ""}};
+    std::int64_t reminder = 50;
+    for (StoreKey const& key : keys) {
+        StoreWrite write = write_of(key, 0, load(*store, key).row.epoch, "");
+        write.erase = key.key == "erased";
+        write.next_reminder = write.erase ? 0 : reminder -= 10;
+        commit(*store, write);
+    }
+    load(*store, {"t", "never stored"});
+    auto const listed = [&](auto call, auto from, std::size_t limit) {
+        return result_of<janus::ListResult>(*store, call, from, limit).keys;
+    };
+    CHECK(listed(&Store::list, StoreKey{}, 2) == Keys{keys[0], keys[1]});
+    CHECK(listed(&Store::list, keys[1], 9) == Keys{keys[1], keys[3], keys[4]});
+    CHECK(listed(&Store::due, 20, 9) == Keys{keys[4], keys[3]});
+    CHECK(listed(&Store::due, 99, 1) == Keys{keys[4]});
 }

@@ -6,6 +6,7 @@
 #include "lowering/declarations/functions.hpp"
 #include "lowering/spelling/names.hpp"
 #include "lowering/values/effects.hpp"
+#include "semantics/program/schema.hpp"
 
 #include <algorithm>
 
@@ -285,6 +286,7 @@ private:
             made_.capabilities.emplace_back(capability);
         if (actor_.options.idle_timeout_ms)
             made_.idle_timeout_ms = std::to_string(*actor_.options.idle_timeout_ms);
+        made_.schema = schema_of(actor_);
         made_.revision = std::to_string(actor_.options.revision);
         if (actor_.options.persist_interval_ms)
             made_.persist_interval_ms = std::to_string(*actor_.options.persist_interval_ms);

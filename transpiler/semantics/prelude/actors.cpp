@@ -28,6 +28,10 @@ extern func Supervisor.status() -> [ChildStatus] = "status"
 @waits extern func Supervisor.stop() = "stop"
 @waits extern func Supervisor.stop_child(id: String) = "stop_child"
 extern func lookup.key(space: String, name: String) -> String = "janus::key_in_namespace"
+@waits extern func stored.all[K](stored_as: String, prefix: String = "", after: ?K = null,
+                                 limit: i64 = 1000) -> [K] ! AskError = "janus::grain_keys<>"
+@waits extern func tuples.all[K](stored_as: String, prefix: String = "", after: ?K = null,
+                                 limit: i64 = 1000) -> [K] ! AskError = "janus::grain_key_tuples<>"
 extern func grain.save() = "janus::grain_save"
 extern func grain.reload() = "janus::grain_reload"
 extern func grain.erase() = "janus::grain_erase"

@@ -109,6 +109,20 @@ template <class E> constexpr std::string_view enum_name(E value)
     return {};
 }
 
+// It has a name, or is made of flags that have.
+template <class E> constexpr bool is_known_value(E value)
+{
+    if constexpr (requires { requires type_info<E>::is_flags; }) {
+        auto rest = static_cast<std::underlying_type_t<E>>(value);
+        for (auto const& known : type_info<E>::cases) {
+            rest &= ~static_cast<std::underlying_type_t<E>>(known.value);
+        }
+        return rest == 0;
+    } else {
+        return !enum_name(value).empty();
+    }
+}
+
 // The part of a type's name after its last dot.
 constexpr std::string_view short_name(std::string_view name)
 {

@@ -46,6 +46,32 @@ bool is_of_one_row(PostgresError const& error)
     return kind == "40" || kind == "54" || kind == "23" || kind == "XX";
 }
 
+StoreRow row_in(Pipeline::Rows const& found)
+{
+    if (found.count() == 0) {
+        return {};
+    }
+    return {.has_state = !found.is_null(7),
+            .bytes = std::string(found.bytes(7)),
+            .etag = found.number(1),
+            .epoch = found.number(2),
+            .write_id = found.number(3),
+            .stored_at = static_cast<std::int64_t>(found.number(5)),
+            .revision = static_cast<std::uint32_t>(found.number(4)),
+            .checksum = found.number(6),
+            .next_reminder = static_cast<std::int64_t>(found.number(8)),
+            .owner = found.number(0)};
+}
+
+ListResult keys_in(Pipeline::Rows const& rows)
+{
+    ListResult found{StoreStatus::done};
+    for (int i = 0; i < rows.count(); ++i) {
+        found.keys.push_back({std::string(rows.bytes(0, i)), std::string(rows.bytes(1, i))});
+    }
+    return found;
+}
+
 class PostgresqlStore final : public BatchingStore {
 public:
     // With its changes a state may take twice as much, and no value exceeds 1 GB.
@@ -147,17 +173,28 @@ private:
     {
         StoreWrite const& write = request.write;
         auto const& [type, key] = write.key;
-        if (request.loaded) {
-            server_->queue_prepared("claim", {type, key, owner_});
-            server_->queue_prepared("read", {type, key, owner_});
-        } else if (request.committed) {
-            server_->queue_prepared(write.appends ? "append" : "replace",
-                                    {type, key, owner_, write.expect_etag, write.epoch,
-                                     write.write_id, write.revision,
-                                     static_cast<std::uint64_t>(write.stored_at), write.checksum,
-                                     write.erase ? Pipeline::Value(nullptr) : write.bytes});
-        } else {
-            server_->queue_prepared("release", {type, key, owner_});
+        auto const reminder = static_cast<std::uint64_t>(write.next_reminder);
+        switch (request.call) {
+        case Call::read:
+            return server_->queue_prepared("read", {type, key, std::uint64_t{}});
+        case Call::claim:
+            server_->queue_prepared("claim", {type, key, owner_, request.from, write.epoch});
+            return server_->queue_prepared("read", {type, key, owner_});
+        case Call::load:
+            server_->queue_prepared("adopt", {type, key, owner_});
+            return server_->queue_prepared("read", {type, key, owner_});
+        case Call::commit:
+            return server_->queue_prepared(
+                write.appends ? "append" : "replace",
+                {type, key, owner_, write.expect_etag, write.epoch, write.write_id, write.revision,
+                 static_cast<std::uint64_t>(write.stored_at), write.checksum,
+                 write.erase ? Pipeline::Value(nullptr) : write.bytes, reminder});
+        case Call::release:
+            return server_->queue_prepared("release", {type, key, owner_});
+        case Call::list:
+            return server_->queue_prepared("list", {type, key, request.limit});
+        case Call::due:
+            return server_->queue_prepared("due", {reminder, request.limit});
         }
     }
 
@@ -165,31 +202,34 @@ private:
     {
         auto next = results.begin();
         for (Request& request : requests) {
-            if (request.loaded) {
-                request.load_result = loaded_from(*++next);
-            } else if (request.committed) {
-                bool const written = next->count() == 1;
-                request.commit_result = {written ? StoreStatus::done : StoreStatus::conflict,
-                                         request.write.expect_etag + (written ? 1 : 0)};
+            Pipeline::Rows const& first = *next++;
+            bool const written = first.count() == 1;
+            StoreStatus const status = written ? StoreStatus::done : StoreStatus::conflict;
+            LoadResult& loaded = request.load_result;
+            switch (request.call) {
+            case Call::read:
+                loaded = {StoreStatus::done, row_in(first)};
+                break;
+            case Call::claim:
+                loaded = {status, row_in(*next++)};
+                break;
+            case Call::load:
+                loaded = {StoreStatus::done, row_in(*next++)};
+                if (loaded.row.owner != owner_) {
+                    loaded = {StoreStatus::elsewhere, {}, process_of(loaded.row.owner)};
+                }
+                break;
+            case Call::commit:
+                request.commit_result = {status, request.write.expect_etag + (written ? 1 : 0)};
+                break;
+            case Call::release:
+                break;
+            case Call::list:
+            case Call::due:
+                request.list_result = keys_in(first);
+                break;
             }
-            ++next;
         }
-    }
-
-    LoadResult loaded_from(Pipeline::Rows const& found) const
-    {
-        if (found.number(0) != owner_) {
-            return {StoreStatus::elsewhere, {}, process_of(found.number(0))};
-        }
-        return {StoreStatus::done,
-                {.has_state = !found.is_null(7),
-                 .bytes = std::string(found.bytes(7)),
-                 .etag = found.number(1),
-                 .epoch = found.number(2),
-                 .write_id = found.number(3),
-                 .stored_at = static_cast<std::int64_t>(found.number(5)),
-                 .revision = static_cast<std::uint32_t>(found.number(4)),
-                 .checksum = found.number(6)}};
     }
 
     std::string const url_;

@@ -11,14 +11,26 @@ constexpr int process_bits = 22; // all that Linux uses
 void prepare_statements(Pipeline& server)
 {
     server.prepare("claim", R"(
+        WITH made AS (INSERT INTO janus_grains (type, key, owner) SELECT $1, $2, $3
+                      WHERE $4::bigint = 0 AND $5::bigint = 0 ON CONFLICT DO NOTHING RETURNING 1),
+        taken AS (UPDATE janus_grains SET owner = $3, epoch = epoch + 1
+                  WHERE type = $1 AND key = $2 AND owner = $4 AND epoch = $5 RETURNING 1)
+        SELECT FROM made UNION ALL SELECT FROM taken)");
+    server.prepare("list", R"(
+        SELECT type, key FROM janus_grains WHERE (type, key) >= ($1, $2) AND bytes IS NOT NULL
+        ORDER BY type, key LIMIT $3)");
+    server.prepare("due", R"(
+        SELECT type, key FROM janus_grains WHERE next_reminder > 0 AND next_reminder <= $1
+        ORDER BY next_reminder LIMIT $2)");
+    server.prepare("adopt", R"(
         INSERT INTO janus_grains AS g (type, key, owner) VALUES ($1, $2, $3)
         ON CONFLICT (type, key) DO UPDATE SET owner = $3, epoch = g.epoch + 1
         WHERE g.owner <> $3 AND pg_try_advisory_xact_lock_shared(g.owner))");
     server.prepare("read", R"(
         SELECT owner, etag, epoch, write_id, revision, stored_at, checksum,
-            CASE WHEN owner = $3 THEN bytes || coalesce((
+            CASE WHEN owner = $3 OR $3 = 0 THEN bytes || coalesce((
                 SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
-                WHERE c.type = $1 AND c.key = $2), '') END
+                WHERE c.type = $1 AND c.key = $2), '') END, next_reminder
         FROM janus_grains WHERE type = $1 AND key = $2)");
     server.prepare("release", R"(
         DELETE FROM janus_grains WHERE type = $1 AND key = $2 AND owner = $3 AND etag = 0)");
@@ -26,7 +38,7 @@ void prepare_statements(Pipeline& server)
     // claim, and then two processes have the same epoch.
     auto const guarded = [](std::string const& columns, std::string const& rest) {
         return "WITH written AS (UPDATE janus_grains SET etag = etag + 1, write_id = $6,"
-               " revision = $7, stored_at = $8, checksum = $9" +
+               " revision = $7, stored_at = $8, checksum = $9, next_reminder = $11" +
                columns +
                " WHERE type = $1 AND key = $2 AND owner = $3 AND etag = $4 AND epoch = $5"
                " RETURNING etag)" +
@@ -56,7 +68,10 @@ std::uint64_t create_tables(Pipeline& server)
                 type text COLLATE "C", key bytea, owner bigint NOT NULL,
                 epoch bigint NOT NULL DEFAULT 1, etag bigint NOT NULL DEFAULT 0,
                 write_id bigint, revision bigint, stored_at bigint, checksum bigint, bytes bytea,
-                PRIMARY KEY (type, key)) WITH (fillfactor = 70))");
+                next_reminder bigint, PRIMARY KEY (type, key)) WITH (fillfactor = 70))");
+        server.queue(R"(
+            CREATE INDEX IF NOT EXISTS janus_reminders ON janus_grains (next_reminder)
+            WHERE next_reminder > 0)");
         server.queue(R"(
             CREATE TABLE IF NOT EXISTS janus_changes (
                 type text COLLATE "C", key bytea, etag bigint, bytes bytea NOT NULL,

@@ -17,10 +17,15 @@ std::uint64_t new_owner(Pipeline& server);
 std::int64_t process_of(std::uint64_t owner);
 
 // Ends the owner's earlier session, so that nothing it was sent can still land, and prepares:
-//   claim, read, release   type, key, owner
-//   replace, append        the same, etag, epoch, write id, revision, stored at, checksum, bytes
-// `read` gives owner, etag, epoch, write id, revision, stored at, checksum and bytes; the last two
-// give one row if they wrote. Throws PostgresError, also for a server that may lose commits.
+//   read, adopt, release   type, key, owner
+//   claim                  the same, former owner, epoch
+//   replace, append        type, key, owner, etag, epoch, write id, revision, stored at, checksum,
+//                          bytes, next reminder
+//   list                   type, key, limit
+//   due                    until, limit
+// `adopt` claims what has no living owner. `read` gives owner, etag, epoch, write id, revision,
+// stored at, checksum, bytes (if it is the owner's, or that is 0) and next reminder. Those that
+// write give one row if they did. Throws PostgresError, also for a server that may lose commits.
 void begin_session(Pipeline& server, std::uint64_t owner);
 
 } // namespace janus::detail

@@ -10,57 +10,87 @@ SqliteStatement& bind_key(SqliteStatement& statement, StoreKey const& key)
     return statement.bind(1, std::string_view(key.type)).bind_blob(2, key.key);
 }
 
+ListResult keys_of(SqliteStatement& statement)
+{
+    ListResult found{StoreStatus::done};
+    while (statement.step()) {
+        found.keys.push_back({statement.bytes(0), statement.bytes(1)});
+    }
+    statement.reset();
+    return found;
+}
+
 } // namespace
 
 GrainRows::GrainRows(StoreFile& file)
     : file_(file),
-      select_(
-          file.connection(),
-          "SELECT etag, epoch, owner, write_id, revision, stored_at, bytes, checksum FROM grains"
-          " WHERE type = ? AND key = ?"),
+      select_(file.connection(),
+              "SELECT etag, epoch, owner, write_id, revision, stored_at, bytes, checksum,"
+              " next_reminder FROM grains WHERE type = ? AND key = ?"),
       take_over_(file.connection(),
                  "UPDATE grains SET owner = ?3, epoch = ?4 WHERE type = ?1 AND key = ?2"),
       insert_(file.connection(),
               "INSERT INTO grains (type, key, etag, epoch, owner, write_id, revision, stored_at,"
-              " bytes, checksum) VALUES (?1, ?2, 1, ?3, ?4, ?5, ?6, ?7, ?8, ?10) ON CONFLICT DO "
-              "NOTHING"),
+              " bytes, checksum, next_reminder) VALUES (?1, ?2, 1, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)"
+              " ON CONFLICT DO NOTHING"),
       update_(file.connection(),
-              "UPDATE grains SET etag = etag + 1, write_id = ?5, revision = ?6,"
-              " stored_at = ?7, bytes = iif(?11, bytes, ?8), checksum = ?10"
-              " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?9 AND epoch = ?3"),
+              "UPDATE grains SET etag = etag + 1, write_id = ?5, revision = ?6, stored_at = ?7,"
+              " bytes = iif(?12, bytes, ?8), checksum = ?9, next_reminder = ?10"
+              " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"),
       claimant_(file.connection(), "SELECT owner FROM claims WHERE type = ?1 AND key = ?2"),
       claim_(file.connection(), "REPLACE INTO claims (type, key, owner) VALUES (?1, ?2, ?3)"),
       release_(file.connection(), "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3"),
       pieces_(file.connection(),
               "SELECT bytes FROM pieces WHERE type = ?1 AND key = ?2 ORDER BY etag"),
       add_piece_(file.connection(), "INSERT INTO pieces VALUES (?1, ?2, ?3, ?4)"),
-      drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2")
+      drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2"),
+      list_(file.connection(), "SELECT type, key FROM grains WHERE (type, key) >= (?1, ?2)"
+                               " AND bytes IS NOT NULL ORDER BY type, key LIMIT ?3"),
+      due_(file.connection(), "SELECT type, key FROM grains WHERE next_reminder > 0"
+                              " AND next_reminder <= ?1 ORDER BY next_reminder LIMIT ?2")
 {}
 
 LoadResult GrainRows::load(StoreKey const& key)
 {
-    LoadResult result;
-    result.status = StoreStatus::done;
-    std::int64_t const self = file_.own_number();
-    std::int64_t owner = 0;
-    bool const is_stored = read(key, result.row, owner);
-    if (!is_stored) {
-        result.row.epoch = 1;
-        owner = claimant(key);
-    }
-    if (owner == self) {
-        return result;
+    StoreRow row = read(key);
+    auto const owner = static_cast<std::int64_t>(row.owner);
+    if (owner == file_.own_number()) {
+        return {StoreStatus::done, std::move(row)};
     }
     if (owner != 0 && file_.is_alive(owner)) {
-        return LoadResult{StoreStatus::elsewhere, {}, file_.process_id(owner)};
+        return {StoreStatus::elsewhere, {}, file_.process_id(owner)};
     }
-    if (is_stored) {
-        ++result.row.epoch;
-        run(bind_key(take_over_, key).bind(3, self).bind(4, result.row.epoch));
+    return take_over(key, std::move(row));
+}
+
+LoadResult GrainRows::claim(StoreClaim const& claim)
+{
+    StoreRow row = read(claim.key);
+    bool const is_as_read = row.owner == claim.from && row.epoch == claim.epoch;
+    return is_as_read ? take_over(claim.key, std::move(row))
+                      : LoadResult{StoreStatus::conflict, {}};
+}
+
+LoadResult GrainRows::take_over(StoreKey const& key, StoreRow row)
+{
+    row.owner = static_cast<std::uint64_t>(file_.own_number());
+    if (row.etag != 0) {
+        run(bind_key(take_over_, key).bind(3, row.owner).bind(4, ++row.epoch));
     } else {
-        run(bind_key(claim_, key).bind(3, self));
+        row.epoch = 1;
+        run(bind_key(claim_, key).bind(3, row.owner));
     }
-    return result;
+    return {StoreStatus::done, std::move(row)};
+}
+
+ListResult GrainRows::list(StoreKey const& from, std::uint64_t limit)
+{
+    return keys_of(bind_key(list_, from).bind(3, limit));
+}
+
+ListResult GrainRows::due(std::int64_t until, std::uint64_t limit)
+{
+    return keys_of(due_.bind(1, until).bind(2, limit));
 }
 
 CommitResult GrainRows::write(StoreWrite const& write)
@@ -75,9 +105,9 @@ CommitResult GrainRows::write(StoreWrite const& write)
         statement.bind(6, std::uint64_t{write.revision}).bind(7, write.stored_at);
         write.erase ? statement.bind_null(8)
                     : statement.bind_blob(8, is_piece ? std::string_view() : write.bytes);
-        statement.bind(10, write.checksum);
+        statement.bind(9, write.checksum).bind(10, write.next_reminder);
         if (!first) {
-            statement.bind(9, write.expect_etag).bind(11, std::int64_t{write.appends});
+            statement.bind(11, write.expect_etag).bind(12, std::int64_t{write.appends});
         }
         written = run(statement);
     }
@@ -98,14 +128,18 @@ bool GrainRows::release(StoreKey const& key)
     return run(bind_key(release_, key).bind(3, file_.own_number()));
 }
 
-bool GrainRows::read(StoreKey const& key, StoreRow& row, std::int64_t& owner)
+StoreRow GrainRows::read(StoreKey const& key)
 {
+    StoreRow row;
     if (!bind_key(select_, key).step()) {
-        return false;
+        row.owner = static_cast<std::uint64_t>(claimant(key));
+        row.epoch = row.owner != 0 ? 1 : 0;
+        return row;
     }
     row.etag = static_cast<std::uint64_t>(select_.number(0));
     row.epoch = static_cast<std::uint64_t>(select_.number(1));
-    owner = select_.number(2);
+    row.owner = static_cast<std::uint64_t>(select_.number(2));
+    row.next_reminder = select_.number(8);
     row.write_id = static_cast<std::uint64_t>(select_.number(3));
     row.revision = static_cast<std::uint32_t>(select_.number(4));
     row.stored_at = select_.number(5);
@@ -117,7 +151,7 @@ bool GrainRows::read(StoreKey const& key, StoreRow& row, std::int64_t& owner)
         row.bytes = row.bytes.empty() ? pieces_.bytes(0) : std::move(row.bytes) + pieces_.bytes(0);
     }
     pieces_.reset();
-    return true;
+    return row;
 }
 
 std::int64_t GrainRows::claimant(StoreKey const& key)
@@ -139,7 +173,7 @@ void GrainRows::reset() noexcept
 {
     for (SqliteStatement* const statement :
          {&select_, &take_over_, &insert_, &update_, &claimant_, &claim_, &release_, &pieces_,
-          &add_piece_, &drop_pieces_}) {
+          &add_piece_, &drop_pieces_, &list_, &due_}) {
         statement->reset();
     }
 }

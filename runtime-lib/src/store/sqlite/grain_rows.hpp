@@ -17,6 +17,10 @@ class GrainRows {
 public:
     explicit GrainRows(StoreFile& file);
 
+    StoreRow read(StoreKey const& key);
+    LoadResult claim(StoreClaim const& claim);
+    ListResult list(StoreKey const& from, std::uint64_t limit);
+    ListResult due(std::int64_t until, std::uint64_t limit);
     // Reads the row and makes this process the owner, unless another one is and lives.
     LoadResult load(StoreKey const& key);
     CommitResult write(StoreWrite const& write);
@@ -26,7 +30,7 @@ public:
     void reset() noexcept;
 
 private:
-    bool read(StoreKey const& key, StoreRow& row, std::int64_t& owner);
+    LoadResult take_over(StoreKey const& key, StoreRow row);
     // 0: nobody.
     std::int64_t claimant(StoreKey const& key);
     // True if it changed a row.
@@ -43,6 +47,8 @@ private:
     SqliteStatement pieces_;
     SqliteStatement add_piece_;
     SqliteStatement drop_pieces_;
+    SqliteStatement list_;
+    SqliteStatement due_;
 };
 
 } // namespace janus::detail

@@ -87,17 +87,38 @@ void SqliteStore::begin(Requests requests)
         file_.connection().run(syncs ? "PRAGMA synchronous=FULL" : "PRAGMA synchronous=NORMAL");
         syncs_ = syncs;
     }
-    file_.connection().run("BEGIN IMMEDIATE");
+    // Who only looks, as a backup does, holds up no writer.
+    bool const only_looks = std::all_of(requests.begin(), requests.end(), [](Request const& one) {
+        return one.call == Call::read || one.listed;
+    });
+    file_.connection().run(only_looks ? "BEGIN" : "BEGIN IMMEDIATE");
 }
 
 void SqliteStore::run_one(Request& request)
 {
-    if (request.loaded) {
-        request.load_result = rows_.load(request.write.key);
-    } else if (request.committed) {
-        request.commit_result = rows_.write(request.write);
-    } else {
-        rows_.release(request.write.key);
+    StoreWrite const& write = request.write;
+    switch (request.call) {
+    case Call::read:
+        request.load_result = {StoreStatus::done, rows_.read(write.key)};
+        break;
+    case Call::claim:
+        request.load_result = rows_.claim({write.key, request.from, write.epoch});
+        break;
+    case Call::load:
+        request.load_result = rows_.load(write.key);
+        break;
+    case Call::commit:
+        request.commit_result = rows_.write(write);
+        break;
+    case Call::release:
+        rows_.release(write.key);
+        break;
+    case Call::list:
+        request.list_result = rows_.list(write.key, request.limit);
+        break;
+    case Call::due:
+        request.list_result = rows_.due(write.next_reminder, request.limit);
+        break;
     }
 }
 

@@ -191,6 +191,8 @@ void StoreFile::upgrade_to_pieces(std::string const& path)
         }
     }
     connection_.run("ALTER TABLE grains ADD COLUMN checksum INTEGER NOT NULL DEFAULT 0");
+    connection_.run("ALTER TABLE grains ADD COLUMN next_reminder INTEGER NOT NULL DEFAULT 0");
+    connection_.run("CREATE INDEX reminders ON grains (next_reminder) WHERE next_reminder > 0");
     connection_.run("CREATE TABLE pieces (type TEXT NOT NULL, key BLOB NOT NULL,"
                     " etag INTEGER NOT NULL, bytes BLOB NOT NULL, UNIQUE (type, key, etag))");
     connection_.run("PRAGMA user_version=2");

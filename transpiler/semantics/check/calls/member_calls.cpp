@@ -18,6 +18,25 @@ Expr* Methods::call_optional_member(ast::Call const& expression, ast::Member con
     });
 }
 
+/// `Account.all(prefix: "a")`.
+Expr* Methods::stored_keys(Actor const& grain, ast::Call const& expression, ast::Name name)
+{
+    if (!grain.generics.empty())
+        return fail(Diagnostic{Code::S0002, name.span, "a generic grain has no `all`"}.suggest(
+            "keep its keys in another grain"));
+    std::vector<TypeRef> parts;
+    for (Local const* const parameter : grain.parameters)
+        parts.push_back(parameter->type);
+    bool const single = parts.size() == 1;
+    TypeRef const key = single ? parts[0] : environment_.types.composite(TypeKind::tuple, parts);
+    Function& all =
+        *environment_.prelude.functions.at(single ? "stored.all" : "tuples.all").front();
+    auto* type = node<Text>(ExprKind::string, name.span, environment_.string());
+    type->value = grain.options.stored_name;
+    return parts_.function_calls.call_function(all, {type, expression.arguments, expression.span},
+                                               nullptr, {key});
+}
+
 /// `Name.spawn(…)` of an actor, `Name.get(…)` of a grain, `Name.start(…)` of a supervisor.
 Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expression, ast::Name name)
 {
@@ -36,6 +55,8 @@ Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expressi
             Expr* only = parts_.spawning.grain_reference(named, {}, name.span, false);
             return call_method(only, name, {only, expression.arguments, expression.span}, nullptr);
         }
+        if (actor.grain && name.text == "all")
+            return stored_keys(actor, expression, name);
         return fail(Diagnostic{Code::S0002, name.span,
                                "actor `" + std::string(actor.name) + "` has no `" +
                                    std::string(name.text) + "`"}

@@ -29,6 +29,7 @@ private:
     Expr* not_dynamic(Function const& method, TypeRef type, ast::Name name);
     Expr* value_method(Expr* receiver, ast::Name name, CallArguments const& arguments);
     Expr* call_optional_member(ast::Call const& expression, ast::Member const& callee);
+    Expr* stored_keys(Actor const& grain, ast::Call const& expression, ast::Name name);
     Expr* start_declared(ActorClass const& named, ast::Call const& expression, ast::Name name);
     Expr* no_function_of_type(TypeRef type, ast::Name name);
 };

@@ -45,6 +45,8 @@ constexpr std::uint32_t field_tag(std::string_view name)
 }
 
 void append_varint(std::string& out, u128 value);
+// A varint length and the bytes.
+void append_counted(std::string& out, std::string_view bytes);
 void append_fixed(std::string& out, std::uint64_t value, int bytes);
 
 constexpr u128 zigzag(i128 value)

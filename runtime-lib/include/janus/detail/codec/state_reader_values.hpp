@@ -144,7 +144,7 @@ template <class T> void StateReader::read_value(Kind kind, detail::ByteCursor& f
         read_number(kind, from, number);
         value = static_cast<T>(number);
         if constexpr (HasTypeInfo<T>) {
-            if (enum_name(value).empty()) {
+            if (!is_known_value(value)) {
                 fail("has a value that the program does not know");
             }
         }

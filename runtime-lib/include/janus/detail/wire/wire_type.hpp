@@ -232,7 +232,7 @@ template <class T> std::size_t count_parts(void const* place)
 {
     T const& value = *static_cast<T const*>(place);
     if constexpr (std::is_enum_v<T>) {
-        return enum_name(value).empty() ? 0 : 1;
+        return is_known_value(value) ? 1 : 0;
     } else if constexpr (ArrayShape<T>) {
         return value.size();
     } else if constexpr (SequenceShape<T>) {

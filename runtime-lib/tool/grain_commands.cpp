@@ -1,0 +1,174 @@
+// The commands about single grains.
+
+#include "commands.hpp"
+
+#include <iostream>
+#include <map>
+#include <sstream>
+
+#include <fmt/core.h>
+
+#include "codec/change_log.hpp"
+#include "grain/schemas.hpp"
+#include "seams/real_world.hpp"
+#include "state_json.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+using Words = std::span<std::string const>;
+
+// TYPE KEY...: a word for each part. Without a schema a part is a number if it looks like one.
+StoreKey key_of(Schema const& schema, Words words)
+{
+    json::object const no_types;
+    json::value guessed = json::array{"tuple"};
+    for (std::string const& word : words.subspan(1)) {
+        bool const is_number = !word.empty() && word.find_first_not_of("-0123456789") == word.npos;
+        guessed.as_array().push_back(is_number ? "i64" : "String");
+    }
+    Type const key = schema.facts.is_null() ? Type(guessed, no_types) : schema.key();
+    if (key.members().size() != words.size() - 1) {
+        throw Problem("the key of " + words[0] + " is " + key.name() +
+                      ": give a word for each part");
+    }
+    json::array parts;
+    for (Member const& part : key.members()) {
+        std::string const& word = words[parts.size() + 1];
+        std::string const form = part.type.form();
+        bool const is_bare = form == "String" || form == "Bytes" || form == "enum";
+        parts.push_back(is_bare ? json::value(word) : parse(word));
+    }
+    return {words[0], field_of_json(1, key, parts)};
+}
+
+StoreRow with_state(StoreRow row)
+{
+    return row.has_state
+               ? row
+               : throw Problem("nothing is stored under this type and key; `ls` shows what is");
+}
+
+std::string words_of(json::value const& key)
+{
+    std::string line;
+    for (json::value const& part : key.is_array() ? key.as_array() : json::array(1, key)) {
+        line += '\t' + (part.is_string() ? string_of(part) : text_of(part));
+    }
+    return line.erase(0, 1);
+}
+
+} // namespace
+
+json::value json_of_key(Schema const& schema, std::string const& key)
+try {
+    json::object const no_types;
+    json::value const any = json::array{"tuple"};
+    detail::ByteCursor field(key);
+    field.varint();
+    std::string_view const parts = field.counted();
+    return field.failed()
+               ? json::value(hexadecimal(key))
+               : json_of_record(schema.facts.is_null() ? Type(any, no_types) : schema.key(), parts);
+} catch (Problem const&) {
+    return json::value(hexadecimal(key));
+}
+
+int list(Command const& command)
+{
+    std::string const type = command.words.empty() ? "" : command.words[0];
+    Schema const schema = command.store.schema_of(type);
+    std::map<std::string, std::size_t> counts;
+    command.store.for_each_page(type, [&](OpenStore::Keys keys) {
+        for (StoreKey const& key : keys) {
+            ++counts[key.type];
+            if (!type.empty()) {
+                json::value const parts = json_of_key(schema, key.key);
+                std::cout << (command.as_json ? text_of(parts) : words_of(parts)) << '\n';
+            }
+        }
+    });
+    if (!type.empty()) {
+        bool const is_known = !counts.empty() || !schema.facts.is_null();
+        return is_known ? 0
+                        : throw Problem("the store knows no type '" + type + "'; `ls` shows all");
+    }
+    counts.erase(std::string(detail::schema_type));
+    for (auto const& [name, count] : counts) {
+        std::cout << (command.as_json ? text_of({{"type", name}, {"grains", count}})
+                                      : fmt::format("{}\t{}", name, count))
+                  << '\n';
+    }
+    return 0;
+}
+
+int get(Command const& command)
+{
+    Schema schema = command.store.schema_of(command.words[0]);
+    StoreRow const row = with_state(command.store.read(key_of(schema, command.words)));
+    if (!schema.facts.is_null()) {
+        schema.facts.at("state").as_array().push_back(
+            parse(R"(["@reminders", ["list", ["tuple", "String", "i64", "i64"]]])"));
+    }
+    json::value const state = json_of_record(schema.state(), row.bytes);
+    if (command.as_json) {
+        std::cout << text_of({{"revision", row.revision},
+                              {"etag", row.etag},
+                              {"stored_at", row.stored_at},
+                              {"size", row.bytes.size()},
+                              {"state", state}})
+                  << '\n';
+        return 0;
+    }
+    for (auto const& field : state.as_object()) {
+        std::cout << field.key() << ": " << text_of(field.value()) << '\n';
+    }
+    return 0;
+}
+
+int set(Command const& command)
+{
+    Words const words = command.words;
+    Schema const schema = command.store.schema_of(words[0]);
+    if (schema.facts.is_null()) {
+        throw Problem("the store has no schema of '" + words[0] +
+                      "'; its program leaves one when it starts");
+    }
+    StoreKey const key = key_of(schema, words.first(words.size() - 2));
+    Type type = schema.state();
+    std::vector<std::uint32_t> path;
+    std::istringstream names(words[words.size() - 2] + '.');
+    for (std::string name; std::getline(names, name, '.');) {
+        Member const* const field = type.form() == "struct" ? member_named(type, name) : nullptr;
+        if (field == nullptr) {
+            throw Problem("there is no field '" + name + "'; `get` shows all");
+        }
+        path.push_back(static_cast<std::uint32_t>(field->tag));
+        type = Type(field->type);
+    }
+    std::string operations;
+    detail::append_replace(operations, path, field_of_json(path.back(), type, parse(words.back())));
+    command.store.own({&key, 1});
+    StoreRow row = with_state(command.store.read(key));
+    if (row.revision != schema.revision() ||
+        detail::fold_changes(row.bytes += detail::change_of(operations, false)) ==
+            detail::Folded::damaged) {
+        throw Problem("the state is that of another version of the program; let the newest one "
+                      "store it first");
+    }
+    row.stored_at = detail::RealClock().wall_nanoseconds() / 1'000'000;
+    command.store.write({&key, 1}, {&row, 1});
+    return 0;
+}
+
+int remove(Command const& command)
+{
+    StoreKey const key = key_of(command.store.schema_of(command.words[0]), command.words);
+    StoreRow row = with_state(command.store.own({&key, 1})[0]);
+    row.has_state = false;
+    command.store.write({&key, 1}, {&row, 1});
+    return 0;
+}
+
+} // namespace janus::tool

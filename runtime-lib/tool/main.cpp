@@ -1,0 +1,86 @@
+// janus-state: what `janusc state` and `janusc schema diff` become, since the transpiler itself
+// knows nothing of the runtime. They have read the options:
+//
+//   janus-state text|json ACTION WORD...      the store is in JANUS_STORE
+//   janus-state text|json diff OLD.json NEW.json
+
+#include <algorithm>
+#include <cstdlib>
+#include <fstream>
+#include <iostream>
+
+#include "commands.hpp"
+#include "schema_diff.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+json::array schemas_in(std::string const& path)
+try {
+    std::ifstream file(path);
+    return parse(std::string(std::istreambuf_iterator<char>(file), {})).as_array();
+} catch (std::exception const&) {
+    throw Problem("'" + path + "' is neither a Janus file nor what `janusc schema show` prints");
+}
+
+int diff(std::string const& older, std::string const& newer, bool as_json)
+{
+    std::vector<Difference> const found = differences(schemas_in(older), schemas_in(newer));
+    for (auto const& [loses_data, place, text] : found) {
+        std::cout << (as_json
+                          ? text_of({{"loses_data", loses_data}, {"place", place}, {"text", text}})
+                          : (loses_data ? "error: " : "note: ") + place + ": " + text)
+                  << '\n';
+    }
+    return std::ranges::any_of(found, &Difference::loses_data) ? 1 : 0;
+}
+
+struct Action {
+    std::string_view usage;
+    std::size_t fewest_words;
+    std::size_t most_words;
+    int (*run)(Command const&);
+};
+
+constexpr Action actions[] = {
+    {"ls [TYPE]", 0, 1, &list},
+    {"get TYPE KEY...", 1, SIZE_MAX, &get},
+    {"set TYPE KEY... FIELD JSON", 3, SIZE_MAX, &set},
+    {"rm TYPE KEY...", 1, SIZE_MAX, &remove},
+    {"verify", 0, 0, &verify},
+    {"dump > FILE", 0, 0, &dump},
+    {"restore FILE", 1, 1, &restore},
+};
+
+int run(std::span<std::string const> words)
+{
+    if (words.size() == 4 && words[1] == "diff") {
+        return diff(words[2], words[3], words[0] == "json");
+    }
+    for (Action const& action : actions) {
+        if (words.size() < 2 || words[1] != action.usage.substr(0, action.usage.find(' '))) {
+            continue;
+        }
+        if (words.size() - 2 < action.fewest_words || words.size() - 2 > action.most_words) {
+            throw Problem("usage: janusc state " + std::string(action.usage));
+        }
+        char const* const where = std::getenv("JANUS_STORE");
+        OpenStore store(where != nullptr ? where : "", action.run == &restore);
+        return action.run({store, words.subspan(2), words[0] == "json"});
+    }
+    throw Problem("see `janusc state --help`");
+}
+
+} // namespace
+
+} // namespace janus::tool
+
+int main(int argc, char** argv)
+try {
+    int const code = janus::tool::run(std::vector<std::string>(argv + 1, argv + argc));
+    return std::cout.flush() ? code : throw janus::tool::Problem("cannot write to standard output");
+} catch (std::exception const& error) {
+    std::cerr << "janusc: error: " << error.what() << std::endl;
+    return 2;
+}

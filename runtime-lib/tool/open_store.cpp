@@ -1,0 +1,144 @@
+#include "open_store.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <future>
+
+#include "grain/schemas.hpp"
+#include "grain/stored_state.hpp"
+#include "seams/real_world.hpp"
+#include "store/checksum.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+// Makes `call(i, done)` for each i at once, and waits for all.
+template <class Result, class Call> std::vector<Result> all_at_once(std::size_t count, Call call)
+{
+    auto const promises = std::make_shared<std::vector<std::promise<Result>>>(count);
+    for (std::size_t i = 0; i < count; ++i) {
+        call(i, [promises, i](Result result) { (*promises)[i].set_value(std::move(result)); });
+    }
+    std::vector<Result> results;
+    for (std::promise<Result>& promise : *promises) {
+        results.push_back(promise.get_future().get());
+    }
+    return results;
+}
+
+template <class Result> Result& succeeded(Result& result)
+{
+    return result.status == StoreStatus::done ? result : throw Problem(result.fault.text);
+}
+
+// Folds its changes in; false if it is damaged.
+bool make_whole(StoreKey const& key, StoreRow& row)
+{
+    return key.type == detail::schema_type ? row.checksum == detail::checksum_of(row.bytes)
+                                           : detail::StoredState().load(row);
+}
+
+} // namespace
+
+OpenStore::OpenStore(std::string const& where, bool may_create)
+{
+    if (where.empty() || where == "memory") {
+        throw Problem("which store? Name a file or postgresql://… with --store or JANUS_STORE");
+    }
+    if (!may_create && where.find("://") == where.npos && !std::filesystem::exists(where)) {
+        throw Problem("there is no store '" + where + "'");
+    }
+    store_ = open_store(where, "janusc");
+    for_each_page(std::string(detail::schema_type), [this](Keys keys) {
+        for (LoadResult& found : read(keys)) {
+            if (found.status == StoreStatus::done) {
+                schemas_.push_back(std::move(found.row));
+            }
+        }
+    });
+    std::ranges::sort(schemas_, std::greater(), &StoreRow::stored_at);
+}
+
+Schema OpenStore::schema_of(std::string const& type)
+{
+    for (StoreRow const& row : schemas_) {
+        if (Schema const schema{parse(row.bytes)}; schema.name() == type) {
+            return schema;
+        }
+    }
+    return {};
+}
+
+void OpenStore::for_each_page(std::string const& type, std::function<void(Keys)> const& visit)
+{
+    constexpr std::size_t page = 128;
+    for (StoreKey from{type, {}};; from.key += '\0') {
+        auto found =
+            all_at_once<ListResult>(1, [&](auto, auto done) { store_->list(from, page, done); });
+        std::vector<StoreKey>& keys = succeeded(found[0]).keys;
+        std::erase_if(keys, [&](StoreKey const& key) { return !type.empty() && key.type != type; });
+        visit(keys);
+        if (keys.size() < page) {
+            return;
+        }
+        from = keys.back();
+    }
+}
+
+std::vector<LoadResult> OpenStore::read(Keys keys)
+{
+    auto all = all_at_once<LoadResult>(
+        keys.size(), [&](std::size_t i, auto done) { store_->read(keys[i], done); });
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        if (!all[i].fault.of_row && succeeded(all[i]).row.etag != 0 &&
+            !make_whole(keys[i], all[i].row)) {
+            all[i] = {StoreStatus::unavailable,
+                      {},
+                      0,
+                      {"the state is damaged; remove it with `rm`, then `restore` a dump", true}};
+        }
+    }
+    return all;
+}
+
+StoreRow OpenStore::read(StoreKey const& key)
+{
+    return succeeded(read(Keys(&key, 1))[0]).row;
+}
+
+std::vector<StoreRow> OpenStore::own(Keys keys)
+{
+    std::vector<StoreRow> rows;
+    for (LoadResult& one : all_at_once<LoadResult>(
+             keys.size(), [&](std::size_t i, auto done) { store_->load(keys[i], done); })) {
+        if (one.status == StoreStatus::elsewhere) {
+            throw Problem("the grain belongs to process " + std::to_string(one.owner_process) +
+                          "; stop that program, or send the grain a message");
+        }
+        rows.push_back(std::move(succeeded(one).row));
+    }
+    return rows;
+}
+
+void OpenStore::write(Keys keys, std::span<StoreRow const> rows)
+{
+    detail::RealRandom random;
+    auto results = all_at_once<CommitResult>(keys.size(), [&](std::size_t i, auto done) {
+        StoreRow const& row = rows[i];
+        store_->commit({.key = keys[i],
+                        .expect_etag = row.etag,
+                        .epoch = row.epoch,
+                        .write_id = random.next(),
+                        .stored_at = row.stored_at,
+                        .revision = row.revision,
+                        .next_reminder = row.has_state ? row.next_reminder : 0,
+                        .erase = !row.has_state,
+                        .checksum = row.has_state ? detail::checksum_of(row.bytes) : 0,
+                        .bytes = row.bytes},
+                       done);
+    });
+    std::ranges::for_each(results, &succeeded<CommitResult>);
+}
+
+} // namespace janus::tool

@@ -1,0 +1,123 @@
+#include "schema.hpp"
+
+#include <algorithm>
+
+#include <janus/json.hpp>
+
+#include "json/json_reader.hpp"
+
+namespace janus::tool {
+
+json::value parse(std::string_view text)
+{
+    std::size_t read = 0;
+    boost::system::error_code error;
+    json::value value = detail::read_json(text, read, error);
+    if (error) {
+        throw Problem("this is no JSON (texts stand in double quotes): " +
+                      std::string(text.substr(0, 60)));
+    }
+    return value;
+}
+
+// As Janus prints it: Boost writes 1.5E0.
+std::string text_of(json::value const& value)
+{
+    std::string const text = json::serialize(value);
+    auto const again = JsonValue::parse(text);
+    return again.is_ok() ? again->to_text().to_std() : text;
+}
+
+Type::Type(json::value const& written, json::object const& types)
+    : written_(&written), definition_(&written), types_(&types)
+{
+    if (written.is_string() && types.contains(written.as_string())) {
+        definition_ = &types.at(written.as_string());
+    }
+}
+
+std::string Type::form() const
+{
+    return !definition_ ? "unknown"
+                        : string_of(definition_->is_array() ? definition_->at(0) : *definition_);
+}
+
+bool Type::is_sequence() const
+{
+    std::string const is = form();
+    return is == "list" || is == "set" || is == "map" || is == "array";
+}
+
+int Type::bits() const
+{
+    std::string const is = form();
+    return is[0] == 'i' || is[0] == 'u' ? std::atoi(is.c_str() + 1) : 0;
+}
+
+std::string Type::name() const
+{
+    if (written_ && written_->is_string()) {
+        return string_of(*written_);
+    }
+    if (form() == "tuple") {
+        std::string parts;
+        for (Member const& part : members()) {
+            parts += (parts.empty() ? "" : ", ") + part.type.name();
+        }
+        return '(' + parts + ')';
+    }
+    std::string const count = form() == "array" ? std::to_string(length()) + ' ' : "";
+    return form() == "option" ? '?' + element().name()
+           : is_sequence()    ? form() + " of " + count + element().name()
+                              : form();
+}
+
+detail::WireKind Type::kind() const
+{
+    using Kind = detail::WireKind;
+    std::string const is = form();
+    if (is == "bool" || is == "char" || (bits() != 0 && is[0] == 'u')) {
+        return Kind::unsigned_number;
+    }
+    if (bits() != 0 || is == "enum" || is == "flags" || is == "Duration" || is == "Timestamp") {
+        return Kind::signed_number;
+    }
+    return is == "f32"      ? Kind::float32
+           : is == "f64"    ? Kind::float64
+           : is == "option" ? Kind::mixed
+                            : Kind::bytes;
+}
+
+std::vector<Member> const& Type::members() const
+{
+    std::size_t const size =
+        definition_ && definition_->is_array() ? definition_->as_array().size() : 0;
+    for (std::size_t i = members_.size() + 1; i < size; ++i) {
+        json::value const& one = definition_->at(i);
+        if (form() == "tuple") {
+            members_.push_back(
+                {std::to_string(i - 1), static_cast<std::int64_t>(i), {one, *types_}});
+        } else if (one.at(1).is_number()) {
+            members_.push_back({string_of(one.at(0)), one.at(1).as_int64(), {}});
+        } else {
+            std::string const stored = string_of(one.at(one.as_array().size() > 2 ? 2 : 0));
+            members_.push_back(
+                {string_of(one.at(0)), detail::field_tag(stored), {one.at(1), *types_}});
+        }
+    }
+    return members_;
+}
+
+Member const* member_with(Type const& type, std::int64_t tag)
+{
+    auto const found = std::ranges::find(type.members(), tag, &Member::tag);
+    return found == type.members().end() ? nullptr : &*found;
+}
+
+Member const* member_named(Type const& type, std::string_view name)
+{
+    auto const found = std::ranges::find(type.members(), name, &Member::name);
+    return found == type.members().end() ? nullptr : &*found;
+}
+
+} // namespace janus::tool

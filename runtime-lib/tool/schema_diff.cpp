@@ -1,0 +1,159 @@
+#include "schema_diff.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace janus::tool {
+
+namespace {
+
+constexpr char const* no_rollback = "; the old version cannot read a state that uses it";
+
+bool is_wider(Type const& before, Type const& now)
+{
+    bool const keeps_sign = before.form()[0] == 'u' || now.form()[0] == 'i';
+    return (before.bits() != 0 && now.bits() > before.bits() && keeps_sign) ||
+           (before.form() == "f32" && now.form() == "f64");
+}
+
+// By the rules of StateReader.
+class Comparison {
+public:
+    std::vector<Difference> found;
+    bool changes_bytes = false; // of some value that both can hold
+
+    void compare(std::string const& place, Type const& before, Type const& now)
+    {
+        std::string const form = now.form();
+        std::string const change = "was " + before.name() + ", is " + now.name();
+        if (before.form() == form && (form != "array" || before.length() == now.length())) {
+            compare_parts(place, before, now);
+        } else if (form == "option") {
+            found.push_back({false, place, "may be null now" + std::string(no_rollback)});
+            compare(place, before, now.element());
+        } else if (form == "list" && before.is_sequence()) {
+            found.push_back({false, place, change});
+            compare_parts(place, before, now);
+        } else if (is_wider(before, now)) {
+            changes_bytes = changes_bytes || before.kind() != now.kind();
+            found.push_back({false, place, change + ", which holds more" + no_rollback});
+        } else {
+            found.push_back({true, place, change + "; raise @revision and write a `migrate`"});
+        }
+    }
+
+private:
+    void compare_parts(std::string const& place, Type const& before, Type const& now)
+    {
+        if (now.form() == "option" || now.is_sequence()) {
+            return compare(place + (now.is_sequence() ? "[]" : ""), before.element(),
+                           now.element());
+        }
+        // A declared type is reported once, where it is met first; it may contain itself.
+        bool const is_declared = now.form() != "tuple" && now.name() != now.form();
+        if (!is_declared || seen_.insert({before.name(), now.name()}).second) {
+            compare_members(place, before, now);
+        }
+    }
+
+    void compare_members(std::string const& outer, Type const& before, Type const& now)
+    {
+        bool const by_number = now.form() == "enum" || now.form() == "flags";
+        bool const are_fields = now.form() == "struct" || now.form() == "tuple";
+        changes_bytes =
+            changes_bytes || (are_fields && !std::ranges::equal(before.members(), now.members(), {},
+                                                                &Member::tag, &Member::tag));
+        for (Member const& old : before.members()) {
+            std::string const place = outer + '.' + old.name;
+            Member const* const same = member_with(now, old.tag);
+            bool const is_another =
+                same && same->name != old.name &&
+                (member_named(now, old.name) || member_named(before, same->name));
+            if (by_number && (!same || is_another)) {
+                found.push_back(
+                    {true, place,
+                     (same ? "would be read as `" + same->name + '`' : "would be unreadable") +
+                         "; it is stored by number: write `" + old.name + " = " +
+                         std::to_string(old.tag) + '`'});
+            } else if (!same) {
+                found.push_back(
+                    {true, place,
+                     std::string(are_fields ? "is no longer read" : "would be unreadable") +
+                         "; if it was renamed, write @was(\"" + old.name + "\")"});
+            } else {
+                if (same->name != old.name) {
+                    found.push_back({false, place, "is called `" + same->name + "` now"});
+                }
+                compare(outer + '.' + same->name, old.type, same->type);
+            }
+        }
+        for (Member const& one : now.members()) {
+            if (!member_with(before, one.tag) && !member_named(before, one.name)) {
+                found.push_back({false, outer + '.' + one.name,
+                                 "is new" + std::string(are_fields ? ", and begins with its default"
+                                                                   : no_rollback)});
+            }
+        }
+    }
+
+    std::set<std::pair<std::string, std::string>> seen_;
+};
+
+void compare_grains(Schema const& before, Schema const& now, std::vector<Difference>& all)
+{
+    std::string const name = now.name();
+    if (name != before.name()) {
+        all.push_back(
+            {false, before.name(),
+             "is called `" + name + "` now; the old version will not see what the new one writes"});
+    }
+    Comparison keys;
+    keys.compare(name, before.key(), now.key());
+    if (keys.changes_bytes || std::ranges::any_of(keys.found, &Difference::loses_data)) {
+        all.push_back({true, name,
+                       "its key has changed, from " + before.key().name() + " to " +
+                           now.key().name() +
+                           ": no stored state is found; keep the old grain beside a new one"});
+    }
+    bool const migrates =
+        std::ranges::any_of(now.facts.at("migrates").as_array(), [&](json::value const& from) {
+            return from.as_int64() >= before.revision();
+        });
+    Comparison state;
+    state.compare(name, before.state(), now.state());
+    for (Difference& one : state.found) {
+        if (migrates && std::exchange(one.loses_data, false)) {
+            one.text =
+                one.text.substr(0, one.text.find(';')) + "; only what `migrate` takes over is kept";
+        }
+        all.push_back(one);
+    }
+    if (now.revision() < before.revision()) {
+        all.push_back(
+            {true, name, "its revision falls: a later version would migrate its states again"});
+    }
+}
+
+} // namespace
+
+std::vector<Difference> differences(json::array const& older, json::array const& newer)
+{
+    std::vector<Difference> all;
+    for (json::value const& old : older) {
+        auto const heir = std::ranges::find_if(newer, [&](json::value const& one) {
+            return one.at("name") == old.at("name") ||
+                   std::ranges::count(one.at("was").as_array(), old.at("name")) != 0;
+        });
+        std::string const name = string_of(old.at("name"));
+        if (heir == newer.end()) {
+            all.push_back({true, name,
+                           "is no longer stored; if it or its file was renamed, write @was(\"" +
+                               name + "\")"});
+        } else {
+            compare_grains(Schema{old}, Schema{*heir}, all);
+        }
+    }
+    return all;
+}
+
+} // namespace janus::tool

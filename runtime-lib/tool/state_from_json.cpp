@@ -1,0 +1,184 @@
+#include "state_json.hpp"
+
+#include <bit>
+#include <set>
+
+#include <boost/algorithm/hex.hpp>
+
+namespace janus::tool {
+
+namespace {
+
+using detail::append_varint;
+using detail::WireKind;
+
+void expect(bool holds, Type const& type, json::value const& value, std::string const& more = {})
+{
+    if (!holds) {
+        throw Problem(text_of(value).substr(0, 60) + " is no " + type.name() + more);
+    }
+}
+
+std::string names_in(Type const& type)
+{
+    std::string names;
+    for (Member const& member : type.members()) {
+        names += (names.empty() ? ", which has " : ", ") + member.name;
+    }
+    return names;
+}
+
+i128 number_of(Type const& type, json::value const& value)
+{
+    std::string const form = type.form();
+    if (form == "bool") {
+        expect(value.is_bool(), type, value);
+        return value.as_bool() ? 1 : 0;
+    }
+    if (form == "enum") {
+        Member const* const named =
+            value.is_string() ? member_named(type, string_of(value)) : nullptr;
+        expect(named != nullptr, type, value, names_in(type));
+        return named->tag;
+    }
+    expect(value.is_int64() || value.is_uint64(), type, value);
+    i128 const number = value.is_int64() ? i128{value.as_int64()} : i128{value.as_uint64()};
+    bool const has_sign = type.kind() == WireKind::signed_number;
+    int const bits = form == "char" ? 20 : type.bits() != 0 ? std::min(type.bits(), 100) : 64;
+    i128 const end = i128{1} << (has_sign ? bits - 1 : bits);
+    i128 unknown_flags = form == "flags" ? number : 0;
+    for (Member const& flag : type.members()) {
+        unknown_flags &= ~flag.tag;
+    }
+    expect(number < end && number >= (has_sign ? -end : 0) && unknown_flags == 0, type, value);
+    return number;
+}
+
+WireKind append_value(std::string& out, Type const& type, json::value const& value);
+
+std::string element_of(Type const& type, json::value const& value)
+{
+    std::string bytes;
+    WireKind const kind = append_value(bytes, type, value);
+    return type.kind() == WireKind::mixed ? static_cast<char>(kind) + bytes : bytes;
+}
+
+std::string record_of(Type const& type, json::value const& value)
+{
+    std::size_t const count = type.members().size();
+    bool const is_tuple = type.form() == "tuple";
+    expect(is_tuple ? value.is_array() && value.as_array().size() == count
+                    : value.is_object() && value.as_object().size() == count,
+           type, value, names_in(type));
+    std::string bytes;
+    for (Member const& field : type.members()) {
+        json::value const* const given = is_tuple
+                                             ? &value.at(static_cast<std::size_t>(field.tag - 1))
+                                             : value.as_object().if_contains(field.name);
+        expect(given != nullptr, type, value, names_in(type));
+        bytes += field_of_json(field.tag, field.type, *given);
+    }
+    return bytes;
+}
+
+std::string sequence_of(Type const& type, json::value const& value)
+{
+    std::string const form = type.form();
+    json::array all = value.is_array() ? value.as_array() : json::array();
+    expect(value.is_array() || (value.is_object() && form == "map"), type, value);
+    for (auto const& entry : value.is_object() ? value.as_object() : json::object()) {
+        all.push_back(json::array{entry.key(), entry.value()});
+    }
+    expect(form != "array" || all.size() == type.length(), type, value);
+    Type const element = type.element();
+    std::string bytes;
+    append_varint(bytes, u128{all.size()} << 3 | static_cast<unsigned>(element.kind()));
+    std::set<std::string> keys;
+    for (json::value const& one : all) {
+        bytes += element_of(element, one);
+        if (form == "map" || form == "set") {
+            std::string key = form == "map" ? element_of(element.members()[0].type, one.at(0))
+                                            : element_of(element, one);
+            expect(keys.insert(std::move(key)).second, type, value, ": a key stands twice");
+        }
+    }
+    return bytes;
+}
+
+std::string case_of(Type const& type, json::value const& value)
+{
+    json::value const whole =
+        value.is_string() ? json::object{{value.as_string(), json::object()}} : value;
+    bool const is_one = whole.is_object() && whole.as_object().size() == 1;
+    Member const* const held =
+        is_one ? member_named(type, whole.as_object().begin()->key_c_str()) : nullptr;
+    expect(held != nullptr, type, value, names_in(type));
+    std::string bytes;
+    append_varint(bytes, static_cast<u128>(held->tag));
+    return bytes + record_of(held->type, whole.at(held->name));
+}
+
+std::string body_of(Type const& type, json::value const& value)
+{
+    std::string const form = type.form();
+    if (form == "String" || form == "Bytes") {
+        expect(value.is_string(), type, value);
+        return form == "Bytes" ? from_hexadecimal(string_of(value)) : string_of(value);
+    }
+    if (form == "struct" || form == "tuple") {
+        return record_of(type, value);
+    }
+    if (form != "union" && !type.is_sequence()) {
+        throw Problem("only a program can write a value of the type " + type.name());
+    }
+    return form == "union" ? case_of(type, value) : sequence_of(type, value);
+}
+
+WireKind append_value(std::string& out, Type const& type, json::value const& value)
+{
+    switch (type.kind()) {
+    case WireKind::mixed:
+        if (value.is_null()) {
+            return WireKind::null;
+        }
+        out += element_of(type.element(), value);
+        return type.element().kind() == WireKind::mixed ? WireKind::some : type.element().kind();
+    case WireKind::unsigned_number:
+        append_varint(out, static_cast<u128>(number_of(type, value)));
+        break;
+    case WireKind::signed_number:
+        append_varint(out, detail::zigzag(number_of(type, value)));
+        break;
+    case WireKind::float32:
+        expect(value.is_number(), type, value);
+        detail::append_fixed(out, std::bit_cast<std::uint32_t>(value.to_number<float>()), 4);
+        break;
+    case WireKind::float64:
+        expect(value.is_number(), type, value);
+        detail::append_fixed(out, std::bit_cast<std::uint64_t>(value.to_number<double>()), 8);
+        break;
+    default:
+        detail::append_counted(out, body_of(type, value));
+    }
+    return type.kind();
+}
+
+} // namespace
+
+std::string field_of_json(std::int64_t tag, Type const& type, json::value const& value)
+{
+    std::string bytes;
+    auto const kind = static_cast<unsigned>(append_value(bytes, type, value));
+    std::string key;
+    append_varint(key, static_cast<u128>(tag) << 3 | kind);
+    return key + bytes;
+}
+
+std::string from_hexadecimal(std::string const& digits)
+try {
+    return boost::algorithm::unhex(digits);
+} catch (boost::algorithm::hex_decode_error const&) {
+    throw Problem("bytes are written as pairs of hexadecimal digits");
+}
+
+} // namespace janus::tool

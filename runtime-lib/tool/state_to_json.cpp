@@ -1,0 +1,156 @@
+#include "state_json.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+
+#include <boost/algorithm/hex.hpp>
+#include <janus/values/checked.hpp>
+#include <janus/values/text.hpp>
+
+namespace janus::tool {
+
+namespace {
+
+using detail::ByteCursor;
+using Kind = detail::WireKind;
+
+template <class T> json::value json_of_number(Type const& type, T number)
+{
+    if (!detail::fits<std::int64_t>(number)) {
+        return detail::fits<std::uint64_t>(number) ? json::value(static_cast<std::uint64_t>(number))
+                                                   : json::value(to_text(number).to_std());
+    }
+    auto const small = static_cast<std::int64_t>(number);
+    if (Member const* const named = type.form() == "enum" ? member_with(type, small) : nullptr) {
+        return json::value(named->name);
+    }
+    return type.form() == "bool" ? json::value(small != 0) : json::value(small);
+}
+
+json::value json_of_float(double number)
+{
+    return std::isfinite(number) ? json::value(number) : json::value(to_text(number).to_std());
+}
+
+class Decoder {
+public:
+    json::value record(Type const& type, std::string_view bytes)
+    {
+        json::object fields;
+        for (ByteCursor from(bytes); !from.at_end();) {
+            u128 const key = from.varint();
+            auto const tag = static_cast<std::int64_t>(key >> 3);
+            Member const* const known = member_with(type, tag);
+            fields[known ? known->name : '#' + std::to_string(tag)] =
+                value(known ? known->type : Type(), static_cast<Kind>(key & 7), from);
+        }
+        if (type.form() != "tuple") {
+            return fields;
+        }
+        json::array parts;
+        for (auto& field : fields) {
+            parts.push_back(std::move(field.value()));
+        }
+        return parts;
+    }
+
+private:
+    json::value value(Type const& type, Kind kind, ByteCursor& from)
+    {
+        check(++depth_ <= 3 * detail::max_nesting);
+        json::value made =
+            type.form() == "option" ? value(type.element(), kind, from) : plain(type, kind, from);
+        check(!from.failed());
+        --depth_;
+        return made;
+    }
+
+    json::value plain(Type const& type, Kind kind, ByteCursor& from)
+    {
+        switch (kind) {
+        case Kind::unsigned_number:
+            return json_of_number(type, from.varint());
+        case Kind::signed_number:
+            return json_of_number(type, detail::unzigzag(from.varint()));
+        case Kind::float32:
+            return json_of_float(std::bit_cast<float>(static_cast<std::uint32_t>(from.fixed(4))));
+        case Kind::float64:
+            return json_of_float(std::bit_cast<double>(from.fixed(8)));
+        case Kind::some:
+        case Kind::mixed:
+            return value(type, static_cast<Kind>(from.varint() & 7), from);
+        case Kind::bytes:
+            return body(type, from.counted());
+        case Kind::null:
+            break;
+        }
+        return nullptr;
+    }
+
+    json::value body(Type const& type, std::string_view bytes)
+    {
+        std::string const form = type.form();
+        if (form == "struct" || form == "tuple") {
+            return record(type, bytes);
+        }
+        if (type.is_sequence()) {
+            return sequence(type, ByteCursor(bytes));
+        }
+        if (form == "union") {
+            ByteCursor from(bytes);
+            if (Member const* const held =
+                    member_with(type, static_cast<std::int64_t>(from.varint()))) {
+                return from.at_end() ? json::value(held->name)
+                                     : json::object{{held->name, record(held->type, from.rest())}};
+            }
+        }
+        bool const is_text =
+            form == "String" || (form != "Bytes" && std::ranges::all_of(bytes, [](char c) {
+                                     return c >= ' ' && c <= '~';
+                                 }));
+        return json::value(is_text ? std::string(bytes) : hexadecimal(bytes));
+    }
+
+    json::value sequence(Type const& type, ByteCursor from)
+    {
+        u128 const header = from.varint();
+        check(header >> 3 <= from.rest().size());
+        Type const element = type.element();
+        json::array all;
+        while (all.size() < header >> 3) {
+            all.push_back(value(element, static_cast<Kind>(header & 7), from));
+        }
+        if (type.form() != "map" || element.members().at(0).type.form() != "String") {
+            return all;
+        }
+        json::object entries;
+        for (json::value& entry : all) {
+            entries[entry.at(0).as_string()] = std::move(entry.at(1));
+        }
+        return entries;
+    }
+
+    static void check(bool holds)
+    {
+        if (!holds) {
+            throw Problem("the state does not fit the newest schema of its type");
+        }
+    }
+
+    int depth_ = 0;
+};
+
+} // namespace
+
+json::value json_of_record(Type const& type, std::string_view fields)
+{
+    return Decoder().record(type, fields);
+}
+
+std::string hexadecimal(std::string_view bytes)
+{
+    return boost::algorithm::hex_lower(std::string(bytes));
+}
+
+} // namespace janus::tool

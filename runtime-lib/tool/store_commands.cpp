@@ -1,0 +1,168 @@
+// The commands about a whole store. A dump is a line of JSON for each row, and a last one that
+// counts them; bytes are hexadecimal.
+
+#include "commands.hpp"
+
+#include <fstream>
+#include <iostream>
+
+#include "grain/schemas.hpp"
+#include "state_json.hpp"
+#include "store/checksum.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+using Keys = OpenStore::Keys;
+
+// Names the damaged rows on `report` and gives their number; the others are visited.
+std::size_t for_each_row(Command const& command, std::ostream& report,
+                         std::function<void(StoreKey const&, StoreRow const&)> const& visit)
+{
+    std::size_t damaged = 0;
+    command.store.for_each_page("", [&](Keys keys) {
+        auto key = keys.begin();
+        for (LoadResult const& found : command.store.read(keys)) {
+            if (found.status != StoreStatus::done) {
+                ++damaged;
+                json::value const parts = json_of_key(command.store.schema_of(key->type), key->key);
+                report << (command.as_json
+                               ? text_of({{"type", key->type},
+                                          {"key", parts},
+                                          {"problem", found.fault.text}})
+                               : key->type + ' ' + text_of(parts) + ": " + found.fault.text)
+                       << '\n';
+            } else if (found.row.has_state) { // else it was erased meanwhile
+                visit(*key, found.row);
+            }
+            ++key;
+        }
+    });
+    return damaged;
+}
+
+struct DumpPage {
+    std::vector<StoreKey> keys;
+    std::vector<StoreRow> rows;
+
+    // False if the line is damaged.
+    bool add(json::value const& line)
+    {
+        StoreKey const& key = keys.emplace_back(
+            StoreKey{string_of(line.at("type")), from_hexadecimal(string_of(line.at("key")))});
+        StoreRow& row = rows.emplace_back();
+        row.has_state = true;
+        row.bytes = from_hexadecimal(string_of(line.at("state")));
+        row.revision = line.at("revision").to_number<std::uint32_t>();
+        row.stored_at = line.at("stored_at").as_int64();
+        row.next_reminder = line.at("next_reminder").as_int64();
+        return line.at("checksum") == checksum(key, row);
+    }
+    static std::uint64_t checksum(StoreKey const& key, StoreRow const& row)
+    {
+        return detail::checksum_of(
+            row.bytes, detail::checksum_of(key.type + key.key + std::to_string(row.revision)));
+    }
+};
+
+void read_dump(std::string const& path, std::function<void(DumpPage const&)> const& visit)
+{
+    std::ifstream file(path);
+    if (!file) {
+        throw Problem("cannot read '" + path + "'");
+    }
+    DumpPage page;
+    std::size_t count = 0;
+    bool is_complete = false;
+    for (std::string text; std::getline(file, text); ++count) {
+        try {
+            json::value const line = parse(text);
+            is_complete = line == json::value{{"janus_dump", 1}, {"rows", count}};
+            if (!is_complete && !page.add(line)) {
+                break;
+            }
+        } catch (std::exception const&) {
+            break;
+        }
+        if (is_complete || page.keys.size() == 128) {
+            visit(std::exchange(page, {}));
+        }
+    }
+    if (!is_complete) {
+        throw Problem(path + ':' + std::to_string(count + 1) + ": the dump is damaged or cut off");
+    }
+}
+
+void print_counts(Command const& command, json::object const& counts)
+{
+    std::string line;
+    for (auto const& count : counts) {
+        line += (line.empty() ? "" : ", ") + text_of(count.value()) + ' ' + count.key_c_str();
+    }
+    std::cout << (command.as_json ? text_of(counts) : line) << '\n';
+}
+
+} // namespace
+
+int verify(Command const& command)
+{
+    std::size_t whole = 0;
+    std::size_t unchecked = 0; // stored before there were checksums
+    std::size_t const damaged =
+        for_each_row(command, std::cout, [&](StoreKey const& key, StoreRow const& row) {
+            (row.checksum != 0 ? whole : unchecked) += key.type != detail::schema_type ? 1U : 0U;
+        });
+    print_counts(command, {{"whole", whole}, {"unchecked", unchecked}, {"damaged", damaged}});
+    return damaged == 0 ? 0 : 1;
+}
+
+int dump(Command const& command)
+{
+    std::size_t count = 0;
+    std::size_t const damaged =
+        for_each_row(command, std::cerr, [&](StoreKey const& key, StoreRow const& row) {
+            ++count;
+            std::cout << json::value{{"type", key.type},
+                                     {"key", hexadecimal(key.key)},
+                                     {"revision", row.revision},
+                                     {"stored_at", row.stored_at},
+                                     {"next_reminder", row.next_reminder},
+                                     {"checksum", DumpPage::checksum(key, row)},
+                                     {"state", hexadecimal(row.bytes)}}
+                      << '\n';
+        });
+    std::cout << json::value{{"janus_dump", 1}, {"rows", count}} << '\n';
+    return damaged == 0 ? 0 : 1;
+}
+
+// It never overwrites a state, so it can be repeated after an interruption.
+int restore(Command const& command)
+{
+    read_dump(command.words[0], [](DumpPage const&) {}); // all of it, before anything is written
+    std::size_t grains = 0;
+    std::size_t restored = 0;
+    read_dump(command.words[0], [&](DumpPage const& page) {
+        DumpPage missing;
+        std::vector<LoadResult> const present = command.store.read(page.keys);
+        for (std::size_t i = 0; i < present.size(); ++i) {
+            std::size_t const is_grain = page.keys[i].type != detail::schema_type ? 1 : 0;
+            grains += is_grain;
+            if (present[i].status == StoreStatus::done && !present[i].row.has_state) {
+                restored += is_grain;
+                missing.keys.push_back(page.keys[i]);
+                missing.rows.push_back(page.rows[i]);
+                missing.rows.back().etag = present[i].row.etag;
+            }
+        }
+        auto row = missing.rows.begin();
+        for (StoreRow const& owned : command.store.own(missing.keys)) {
+            (row++)->epoch = owned.epoch;
+        }
+        command.store.write(missing.keys, missing.rows);
+    });
+    print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
+    return 0;
+}
+
+} // namespace janus::tool

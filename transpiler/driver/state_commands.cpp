@@ -1,0 +1,67 @@
+#include "driver/building/jobs.hpp"
+#include "driver/building/process.hpp"
+#include "driver/commands.hpp"
+#include "driver/disk.hpp"
+#include "semantics/program/schema.hpp"
+
+#include <cstdlib>
+#include <fstream>
+#include <iostream>
+#include <sys/mman.h>
+
+namespace janus::driver {
+
+namespace {
+
+int become_tool(CommandLine const& line, Words const& operands)
+{
+    return fail(become(program_folder() / "janus-state",
+                       joined({line.json ? "json" : "text", line.action}, operands)) +
+                "; it comes with the Janus runtime");
+}
+
+/// False, with the reason on standard error, if the files are no program.
+bool write_schemas(CommandLine const& line, Words const& files, std::ostream& out)
+{
+    Options options = line.options;
+    options.goal = Goal::check;
+    options.load.files = files;
+    auto const result = compile(Disk{}, options);
+    if (!result->ok())
+        return report(*result, line.json) == 0;
+    std::string all;
+    for (semantics::Actor const& actor : result->program->actors)
+        if (std::string const schema = semantics::schema_of(actor); !schema.empty())
+            all += (all.empty() ? "" : ", ") + schema;
+    return (out << '[' << all << ']' << std::endl) || fail("cannot write the schemas") == 0;
+}
+
+} // namespace
+
+int state_command(CommandLine const& line)
+{
+    if (!line.store.empty())
+        ::setenv("JANUS_STORE", line.store.c_str(), 1);
+    return become_tool(line, line.operands);
+}
+
+int schema_command(CommandLine const& line)
+{
+    if (line.action == "show" && !line.operands.empty())
+        return write_schemas(line, line.operands, std::cout) ? 0 : 2;
+    if (line.operands.size() != 2)
+        return fail("usage: janusc schema show FILE..., or janusc schema diff OLD NEW");
+    Words files = line.operands;
+    for (std::string& file : files) {
+        if (!file.ends_with(".jan"))
+            continue;
+        // A file that lasts as long as this process, whatever it becomes.
+        std::string const held = "/proc/self/fd/" + std::to_string(::memfd_create("schemas", 0));
+        if (std::ofstream out{held}; !write_schemas(line, {file}, out))
+            return 2;
+        file = held;
+    }
+    return become_tool(line, files);
+}
+
+} // namespace janus::driver
