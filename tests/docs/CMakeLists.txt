@@ -12,8 +12,14 @@ foreach(page IN LISTS pages)
   string(REGEX REPLACE "^docs/" "" name "${name}")
   add_test(NAME "${JANUS_TEST_PREFIX}docs/${name}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/fences.sh" "$<TARGET_FILE:janusc>" "${page}")
-  set_tests_properties("${JANUS_TEST_PREFIX}docs/${name}" PROPERTIES
-    LABELS docs
-    TIMEOUT 300
-    ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
 endforeach()
+
+add_test(NAME "${JANUS_TEST_PREFIX}docs/commands of state.md"
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/transcript.sh" "$<TARGET_FILE:janusc>"
+          "${PROJECT_SOURCE_DIR}/docs/state.md")
+get_property(tests DIRECTORY PROPERTY TESTS)
+set_tests_properties(${tests} PROPERTIES
+  LABELS docs
+  TIMEOUT 300
+  SKIP_RETURN_CODE 77
+  ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")

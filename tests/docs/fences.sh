@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # fences.sh JANUSC PAGE.md: the Janus in a page of the documentation is what janusc says it is. A
 # fence opens with
-#   ```janus         a module or a program: `janusc check` finds nothing
+#   ```janus         a module or a program: `janusc check` finds nothing; a file name may follow
 #   ```janus more    goes on where the fence before it stopped: both together are checked
 #   ```janus wrong   `janusc check` refuses it
 #   ```output        behind one of these: what `janusc run` prints (both streams), or what
@@ -23,7 +23,7 @@ awk -v work="$work" '
         print kind > (folder "/kind")
         print FNR > (folder "/line")
     }
-    !inside && /^```janus( (more|wrong))?$/ {
+    !inside && /^```janus( (more|wrong|[a-z]+[.]jan))?$/ {
         kind = $2
         before = folder
         open_folder()

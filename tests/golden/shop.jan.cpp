@@ -163,6 +163,20 @@ janus::WireMessage const janus::type_info<shop::AuditMsg>::wire =
     janus::wire_message<shop::AuditMsg>();
 template struct janus::grain_table<shop::Shop>;
 
+namespace shop::janus_schemas {
+
+janus::GrainSchema const Shop{"shop.Shop", R"json(
+{
+  "name": "shop.Shop", "was": [], "revision": 1, "migrates": [],
+  "key": ["tuple", "String", "i64"],
+  "state": ["struct",
+    ["stock", ["map", ["tuple", "String", "i64"]]]],
+  "types": {}
+}
+)json"};
+
+}  // namespace shop::janus_schemas
+
 int main(int argc, char** argv)
 {
     return janus::run_program(argc, argv, "shop", &shop::main_);

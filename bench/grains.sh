@@ -1,0 +1,100 @@
+#!/usr/bin/env bash
+# What durable grains cost: this build, an older one and the bare engine in turn, as medians of the
+# microseconds for each operation. `./dev bench grains` calls it.
+#   grains.sh BUILD [--against OLDER] [--rounds N] [--json FILE]
+set -euo pipefail
+
+here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
+source "$here/workloads.sh"
+declare -A builds=([now]="$(realpath "$1")")
+shift
+rounds=5
+json=/dev/null
+while (($# > 0)); do
+    case "$1" in
+    --rounds) rounds="${2:-}" ;;
+    --json) json="$(realpath "${2:-}")" ;;
+    --against) builds[before]="$(older_build "${2:-}" bin/janusc)" ;;
+    *) echo "bench: unknown option '$1'" >&2 && exit 2 ;;
+    esac
+    shift 2 || break
+done
+[[ "$rounds" =~ ^[1-9][0-9]*$ ]] || { echo "bench: --rounds needs a number" >&2 && exit 2; }
+
+disk="$(mktemp -d -p /var/tmp)" server="$(mktemp -d -p /var/tmp)" ram="$(mktemp -d -p /dev/shm)"
+postgresql() { bash "$here/../tests/harness/postgresql.sh" "$1" "$server" "${@:2}"; }
+trap 'postgresql kill >/dev/null || true; rm -rf "$disk" "$ram" "$server"' EXIT
+cd "$disk"
+
+# Each step is called with SIDE STORE NUMBER and prints its microseconds, or nothing.
+add() { [[ "$1" == engine ]] || "$1/grains" --store "$2" add "$3"; }
+
+# While one transaction runs the next gathers: on average each has half of the callers.
+write() {
+    [[ "$1" != engine ]] || { now/bare_sqlite "$2" $((($3 + 1) / 2)) && return; }
+    "$1/grains" --store "$2" write "$3"
+}
+
+write_postgresql() {
+    local url="postgresql:///postgres?user=janus&host=$server" batch=$((($3 + 1) / 2))
+    [[ "$1" != now ]] || now/grains --store "$url" write "$3"
+    [[ "$1" == engine ]] || return 0
+    {
+        printf '%s\n' "\\set first random(0, $((1000 - batch)))" '\startpipeline'
+        seq -f "UPDATE rows SET etag = etag + 1 WHERE type = 'a' AND key = :first + %g;" "$batch"
+        printf '%s\n' '\endpipeline'
+    } | pgbench -n -M prepared -T 1 -f - "$url" | awk "/^tps/ { print 1e6 / \$3 / $batch }"
+}
+
+serve() {
+    [[ "$1" != engine ]] && command -v wrk >/dev/null || return 0
+    local port
+    read -r port < <(exec "$1/grains" --store "$2" --log-level off serve "$3")
+    wrk -t 1 -c 16 -d 1 "http://127.0.0.1:$port/" | awk '/^Requests/ { print 1e6 / $2 }'
+    kill $! && wait $!
+}
+
+wake() {
+    "${1/engine/now}/grains" --store "$2" fill "$3"
+    [[ "$1" != engine ]] || { now/bare_sqlite "$2" && return; }
+    "$1/grains" --store "$2" wake 0
+}
+
+row() { # TITLE STEP FOLDER NUMBER
+    local round side figures=()
+    rm -f ./*.times
+    for ((round = 0; round < rounds; ++round)); do
+        for side in "${!builds[@]}" engine; do
+            rm -rf "$3"/store.db*
+            "$2" "$side" "$3/store.db" "$4" >>"$side.times"
+        done
+    done
+    for side in now before engine; do
+        figures+=("$([ -s "$side.times" ] && printf %.1f "$(median <"$side.times")" || echo null)")
+    done
+    printf '%-40s%12s%12s%12s\n' "$1" "${figures[@]/null/}"
+    printf '{"name": "%s", "now": %s, "before": %s, "engine": %s}\n' "$1" "${figures[@]}" >>"$json"
+}
+
+for side in "${!builds[@]}"; do
+    cmake --install "${builds[$side]}" --prefix "$disk/$side/janus" >log
+    cmake -S "$here/grains" -B "$side" -G Ninja -DCMAKE_BUILD_TYPE=Release \
+        "-DJanus_ROOT=$disk/$side/janus" >log
+    cmake --build "$side" >log || { cat log >&2 && exit 1; }
+done
+
+: >"$json"
+printf '%-40s%12s%12s%12s\n' microseconds now before engine
+for place in disk ram; do
+    row "$place: add to 200 entries" add "${!place}" 200
+    row "$place: add to 200,000 entries" add "${!place}" 200000
+    row "$place: add to 20,000 over HTTP" serve "${!place}" 20000
+    row "$place: a lone write" write "${!place}" 1
+    row "$place: 200 callers, 1,000 grains" write "${!place}" 200
+done
+row "disk: wake a grain of 100 MB" wake "$disk" 100000
+postgresql start || exit 0
+postgresql sql "CREATE TABLE rows AS SELECT 'a' AS type, key, 0 AS etag, repeat('x', 32) AS bytes
+    FROM generate_series(1, 1000) key; ALTER TABLE rows ADD PRIMARY KEY (type, key)"
+row "PostgreSQL: a lone write" write_postgresql "$disk" 1
+row "PostgreSQL: 200 callers, 1,000 grains" write_postgresql "$disk" 200

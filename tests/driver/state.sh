@@ -1,0 +1,115 @@
+#!/usr/bin/env bash
+# janusc state and janusc schema: every kind of value, a running program, bad input. The plain
+# way is in docs/state.md.
+set -uo pipefail
+. "$(dirname "$0")/expect.sh"
+export JANUS_CACHE_DIR=$work/cache JANUS_STORE=zoo.db
+
+cat >zoo.jan <<'TEXT'
+enum Diet { Plants, Meat }
+flags Gate { In, Out, Roof }
+enum Visit { Never, On { day: u8 } }
+struct Animal { name: String, weight: f64, diet: Diet }
+message PenMsg { Fill, Show }
+grain Pen(area: String, number: i64) implements PenMsg do
+    var star: Animal := Animal { name: "Mo", weight: 0.5, diet: Diet.Meat }
+    var fed: HashMap[String, [i32]]
+    var keeper: ?String := null
+    var gates: Gate := Gate.In | Gate.Roof
+    var visit: Visit := Visit.On { day: 3 }
+    receive do
+        | Fill => fed["Mo"] = [-1, 2]
+        | Show => println(star.name, " ", fed, " ", keeper, " ", visit)
+    end
+end
+func main() -> !void do
+    if args().is_empty() do
+        for number in 0..<300 do Pen("north", number).ask(.Fill)? end
+    end
+    Pen("north", 7).ask(.Show)?
+    cluster.run() when args() == ["stay"]
+end
+TEXT
+run state ls
+expect_code 2 "there is no store 'zoo.db'"
+run run zoo.jan
+run state ls --json
+expect_output '{"type":"zoo.Pen","grains":300}'
+run state get zoo.Pen north 7
+expect_output 'star: {"name":"Mo","weight":0.5,"diet":"Meat"}
+fed: {"Mo":[-1,2]}
+keeper: null
+gates: 5
+visit: {"On":{"day":3}}'
+
+# What `get` prints, `set` takes.
+cp output shown
+while IFS=: read -r field value; do
+    run state set zoo.Pen north 7 "$field" "$value"
+    expect_code 0
+done <shown
+run state get zoo.Pen north 7
+expect_output "$(cat shown)"
+run state set zoo.Pen north 7 keeper '"Ida"'
+run state set zoo.Pen north 7 star.name '"Bo"'
+
+refused() { # TEXT WORD...
+    run state "${@:2}"
+    expect_code 2 "$1"
+}
+refused 'u8' set zoo.Pen north 7 visit '{"On":{"day":256}}'
+refused 'Fish' set zoo.Pen north 7 star.diet '"Fish"'
+refused 'JSON' set zoo.Pen north 7 keeper '{'
+refused "no field 'age'" set zoo.Pen north 7 star.age 1
+refused 'a word for each part' get zoo.Pen north
+refused 'nothing is stored' rm zoo.Pen south -7
+refused "no type 'Pen'" ls Pen
+
+coproc { exec "$janusc" run zoo.jan -- stay; }
+program=$COPROC_PID
+head -1 <&"${COPROC[0]}" >output
+expect_output 'Bo {"Mo": [-1, 2]} Some("Ida") On { day: 3 }'
+refused "belongs to process $program" rm zoo.Pen north 7
+run state dump
+expect_code 0
+cp output dump
+kill "$program"
+wait "$program"
+
+head -200 dump >short
+refused 'short:201: the dump is damaged or cut off' restore short --store copy.db
+sed '250s/4d6f/4d6e/' dump >altered
+refused 'altered:250' restore altered --store copy.db
+run state restore dump --store copy.db
+expect_output '300 restored, 0 already there'
+run state dump --store copy.db
+expect_output "$(cat dump)"
+
+LC_ALL=C sed -i 's/Ida/Ada/g' copy.db
+run state verify --store copy.db
+expect_code 1
+grep -q '^zoo.Pen \["north",7\]: the state is damaged' output || fail "$called misses the damage"
+run state rm zoo.Pen north 7 --store copy.db
+run state restore dump --store copy.db
+expect_output '1 restored, 299 already there'
+
+mkdir next
+changed() { # SED-SCRIPT EXIT-CODE TEXT
+    sed "$1" zoo.jan >next/zoo.jan
+    run schema diff zoo.jan next/zoo.jan
+    expect_code "$2"
+    grep -qF -- "$3" output || fail "after $1 the diff does not say '$3' but: $(cat output)"
+}
+changed 's/\[i32\]/[i64]/' 0 'was i32, is i64'
+changed 's/\[i32\]/[i16]/' 1 'was i32, is i16'
+changed 's/Plants, Meat/Meat, Plants/' 1 'would be read as `Meat`'
+changed 's/Never, //' 1 'visit.Never: would be unreadable'
+changed 's/weight/mass/' 1 '@was("weight")'
+changed 's/Pen(/Cage(/' 1 '@was("zoo.Pen")'
+changed 's/area: String/area: bool/; s/"north"/true/' 1 'its key has changed'
+run schema diff zoo.jan zoo.jan
+expect_output ''
+run schema diff dump zoo.jan
+expect_code 2 "'dump' is neither"
+
+finish
