@@ -45,7 +45,7 @@ find cache/entry -name note | xargs truncate -s 5
 compiles 2 a one/second.jan
 
 # What an older version has left goes with the rest.
-echo old >cache/entry/program-0
+echo old >cache/entry/program-0123456789abcdef0123456789abcdef
 run cache
 grep -qE '^  modules +[1-9]' output || fail "janusc cache shows no modules: $(cat output)"
 run cache clear
@@ -66,6 +66,22 @@ echo 'println("all the same")' >alone.jan
 COMPILER_PATH=$work/tools PATH=$work/tools:$PATH run run alone.jan
 expect_code 0 'built without the cache'
 expect_output 'all the same'
+
+# Files of others stay, wherever the cache is put.
+mkdir -p home/{work,entry}
+echo mine | tee home/work/my-thesis >home/entry/my-thesis
+touch -d yesterday home/*/my-thesis
+JANUS_CACHE_DIR=home run cache clear
+[ "$(cat home/*/my-thesis | wc -l)" = 2 ] || fail "the cache removes what is not its own"
+
+# A header that the environment leads to is looked at like any other.
+mkdir far
+printf 'use cpp "far.hpp"\nextern func far() -> i32 = "::far"\nprintln(far())\n' >near.jan
+for value in 1 2; do
+    echo "inline int far() { return $value; }" >far/far.hpp
+    CPLUS_INCLUDE_PATH=$work/far run run near.jan
+    expect_output $value
+done
 
 # A terminal sees the progress.
 TERM=xterm script -qec "'$janusc' run alone.jan" /dev/null </dev/null >output

@@ -6,6 +6,7 @@
 #include "driver/disk.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <iomanip>
 #include <iostream>
 #include <sstream>
@@ -22,7 +23,8 @@ std::string run_key(CommandLine const& line, Toolchain const& toolchain)
     Options const& options = line.options;
     ContentHash hash;
     hash.add(toolchain.identity).add(options.load.working_folder).add(options.load.module_root);
-    hash.add(options.analyze.profile);
+    char const* const header_path = std::getenv("CPLUS_INCLUDE_PATH");
+    hash.add(options.analyze.profile).add(header_path ? header_path : "");
     for (auto const* list :
          {&options.load.files, &options.load.siblings, &options.load.include_folders}) {
         hash.add(static_cast<std::uint64_t>(list->size()));

@@ -113,18 +113,21 @@ TEST_CASE("the cache forgets what was not used for longest, and only beyond its 
     Folder const folder;
     BuildCache const cache{folder.path(), 1000};
     REQUIRE_FALSE(cache.prepare());
+    auto const name = [](int index) {
+        return "run-" + std::string(31, '0') + std::to_string(index);
+    };
     for (int index = 0; index < 4; ++index) {
-        fs::path const entry = folder.path() / "entry" / std::to_string(index);
-        cache.keep_note(std::to_string(index), std::string(300, 'x'));
+        fs::path const entry = folder.path() / "entry" / name(index);
+        cache.keep_note(name(index), std::string(300, 'x'));
         age(entry, std::chrono::hours{10 - index});
     }
     // Using an entry makes it young.
-    REQUIRE(cache.find("0"));
+    REQUIRE(cache.find(name(0)));
     cache.trim();
-    CHECK(cache.find("0"));
-    CHECK_FALSE(cache.find("1"));
-    CHECK_FALSE(cache.find("2"));
-    CHECK(cache.find("3"));
+    CHECK(cache.find(name(0)));
+    CHECK_FALSE(cache.find(name(1)));
+    CHECK_FALSE(cache.find(name(2)));
+    CHECK(cache.find(name(3)));
 }
 
 TEST_CASE("the cache removes work folders that a crash left behind")

@@ -46,12 +46,23 @@ std::uintmax_t size_of(fs::path const& path)
     return total;
 }
 
+/// The folder is the user's choice, and may hold files of theirs.
+bool is_ours(std::string const& name)
+{
+    std::size_t const dash = name.find('-');
+    bool const has_hash = dash != name.npos && name.size() == dash + 33 &&
+                          name.find_first_not_of("0123456789abcdef", dash + 1) == name.npos;
+    return has_hash || (name.starts_with("janusc-") && name.size() == dash + 7);
+}
+
 std::vector<Entry> entries_of(fs::path const& folder)
 {
     std::vector<Entry> entries;
     std::error_code error;
     for (fs::directory_iterator entry{folder, error}, end; !error && entry != end;
          entry.increment(error)) {
+        if (!is_ours(entry->path().filename()))
+            continue;
         std::error_code ignored;
         entries.push_back(
             {entry->path(), size_of(entry->path()), fs::last_write_time(entry->path(), ignored)});

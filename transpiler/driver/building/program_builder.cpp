@@ -6,6 +6,7 @@
 #include "driver/building/precompiled_header.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <sstream>
 
 namespace janus::driver {
@@ -47,6 +48,11 @@ public:
     {
         for (std::string const& folder : include_folders)
             foreign_flags_.push_back("-I" + fs::absolute(folder).lexically_normal().string());
+        // As -I: the compiler would take them for the system's, and not tell what it read there.
+        char const* const variable = std::getenv("CPLUS_INCLUDE_PATH");
+        std::istringstream more{variable && has_foreign_headers() ? variable : ""};
+        for (std::string folder; std::getline(more, folder, ':');)
+            foreign_flags_.push_back("-I" + (fs::current_path() / folder).string());
         if (shortcuts)
             header_ = find_precompiled_header(toolchain, cache, work_.path());
     }
@@ -151,7 +157,8 @@ private:
                                    &header_.compile_flags, &foreign_flags_})
             command = joined(command, *flags);
         if (has_foreign_headers())
-            command = joined(command, {"-MMD", "-MF", module.folder / "rule"});
+            command = joined(joined({"env", "-u", "CPLUS_INCLUDE_PATH"}, command),
+                             {"-MMD", "-MF", module.folder / "rule"});
         fs::path const source = module.source->name;
         return {"compiling " + fs::path{source}.replace_extension().string(),
                 joined(command, {"-c", source, "-o", module.folder / "module.o"})};
