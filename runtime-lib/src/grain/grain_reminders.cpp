@@ -84,8 +84,9 @@ bool GrainActivation::ring()
             left.push(Reminder(name, due + every * ((now - due) / every + 1), every));
         }
     }
-    now_->reminders = std::move(left);
-    if (!rings && alarm_) {
+    if (rings) { // in a large state even an equal list counts as a change
+        now_->reminders = std::move(left);
+    } else if (alarm_) {
         alarm_->delay = shortest_time;
     }
     set_alarm();
@@ -98,7 +99,7 @@ void GrainActivation::set_alarm()
         alarm_.reset();
         return;
     }
-    std::int64_t earliest = std::get<1>(now_->reminders[0]);
+    std::int64_t earliest = std::get<1>(std::as_const(now_->reminders)[0]);
     for (Reminder const& reminder : now_->reminders) {
         earliest = std::min(earliest, std::get<1>(reminder));
     }

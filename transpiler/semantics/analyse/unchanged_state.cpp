@@ -17,13 +17,23 @@ bool is_state(Expr const& place)
     return local && local->kind == LocalKind::state;
 }
 
+bool is_stored(Field const& field)
+{
+    return field.mutable_ && !field.transient;
+}
+
 /// Whether one body changes state itself, and which functions of the actor it calls.
 class BodyEffects final : public Visitor {
 public:
+    explicit BodyEffects(Actor const& grain) : grain_(grain) {}
+
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
         switch (slot->kind) {
+        case ExprKind::local:
+            changes = changes || may_hold_closure(*as<LocalRef>(*slot).local);
+            break;
         case ExprKind::call:
             call(as<Call>(*slot));
             break;
@@ -66,6 +76,15 @@ public:
     std::vector<Function*> calls;
 
 private:
+    /// Whoever is handed such a field may call what is in it.
+    [[nodiscard]] bool may_hold_closure(Local const& local) const
+    {
+        return local.kind == LocalKind::state &&
+               std::ranges::any_of(grain_.state, [&](Field const& field) {
+                   return field.name == local.name && !is_stored(field);
+               });
+    }
+
     void call(Call& made)
     {
         Function* function = made.function;
@@ -80,10 +99,14 @@ private:
             changes = changes || ((own || borrowed) && is_state(*made.arguments[at]));
         }
     }
+
+    Actor const& grain_;
 };
 
 class Finder {
 public:
+    explicit Finder(Actor const& grain) : grain_(grain) {}
+
     /// True if nothing that the body can reach changes state.
     bool keeps_state(Expr*& body)
     {
@@ -104,30 +127,31 @@ public:
     }
 
 private:
-    static bool look(Expr*& body, std::vector<Function*>& open)
+    bool look(Expr*& body, std::vector<Function*>& open) const
     {
-        BodyEffects effects;
+        BodyEffects effects{grain_};
         effects.visit(body);
         open.insert(open.end(), effects.calls.begin(), effects.calls.end());
         return !effects.changes;
     }
+
+    Actor const& grain_;
 };
 
 bool is_stored_each_turn(Actor const& actor)
 {
     return actor.grain && actor.options.persist == Persist::turn &&
-           std::any_of(actor.state.begin(), actor.state.end(),
-                       [](Field const& field) { return field.mutable_ && !field.transient; });
+           std::any_of(actor.state.begin(), actor.state.end(), is_stored);
 }
 
 } // namespace
 
 void find_unchanged_state(Program& program)
 {
-    Finder finder;
     for (Actor& actor : program.actors) {
         if (!is_stored_each_turn(actor))
             continue;
+        Finder finder{actor};
         for (Arm& arm : actor.arms)
             arm.keeps_state = arm.body && finder.keeps_state(arm.body) &&
                               (!arm.guard || finder.keeps_state(arm.guard));
