@@ -84,9 +84,8 @@ bool GrainActivation::ring()
             left.push(Reminder(name, due + every * ((now - due) / every + 1), every));
         }
     }
-    if (rings) { // in a large state even an equal list counts as a change
-        now_->reminders = std::move(left);
-    } else if (alarm_) {
+    now_->reminders = std::move(left);
+    if (!rings && alarm_) {
         alarm_->delay = shortest_time;
     }
     set_alarm();
@@ -99,10 +98,7 @@ void GrainActivation::set_alarm()
         alarm_.reset();
         return;
     }
-    std::int64_t earliest = std::get<1>(std::as_const(now_->reminders)[0]);
-    for (Reminder const& reminder : now_->reminders) {
-        earliest = std::min(earliest, std::get<1>(reminder));
-    }
+    std::int64_t const earliest = now_->next_reminder();
     if (!alarm_) {
         alarm_ = std::make_unique<Alarm>();
     }

@@ -1,6 +1,5 @@
 // The turns of a grain: when its state is stored, when what it sent goes out, when it falls asleep.
 
-#include <algorithm>
 #include <utility>
 
 #include <janus/detail/grain/grain_activation.hpp>
@@ -96,10 +95,7 @@ void GrainActivation::start_commit(Moment moment)
         now_->stored.begin(*now_, {});
     } else {
         now_->stored.write(*now_, moment, write);
-        for (auto const& [name, due, period] : now_->reminders) {
-            write.next_reminder =
-                write.next_reminder == 0 ? due : std::min(write.next_reminder, due);
-        }
+        write.next_reminder = now_->next_reminder();
     }
     now_->commit = std::make_shared<GrainCommit>(cell_);
     now_->commit->start(host_.store(), std::move(write), now_->effects);

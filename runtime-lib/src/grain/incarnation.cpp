@@ -1,5 +1,7 @@
 #include "grain/incarnation.hpp"
 
+#include <algorithm>
+
 #include <janus/error.hpp>
 
 namespace janus::detail {
@@ -20,7 +22,17 @@ std::string GrainActivation::Incarnation::encoded()
 void GrainActivation::Incarnation::show(StateParts& parts)
 {
     grain->show(parts);
-    parts.show(reminders_tag, reminders);
+    // The runtime touches them between messages, which a journal would take for a change.
+    parts.show_whole(reminders_tag, reminders);
+}
+
+std::int64_t GrainActivation::Incarnation::next_reminder() const
+{
+    std::int64_t earliest = 0;
+    for (auto const& [name, due, period] : reminders) {
+        earliest = earliest == 0 ? due : std::min(earliest, due);
+    }
+    return earliest;
 }
 
 } // namespace janus::detail

@@ -47,6 +47,8 @@ struct GrainActivation::Incarnation final : Pooled, LiveState {
     std::string encoded() override;
     void show(StateParts& parts) override;
     UnknownFields& unknown_fields() override { return unknown; }
+    // When the first one rings; 0 if there is none.
+    std::int64_t next_reminder() const;
 
     Grain* grain = nullptr;
     EffectBuffer effects; // of the turn under way

@@ -130,6 +130,14 @@ public:
         path_.pop_back();
     }
 
+    // Compared by its bytes, also if it is a collection.
+    template <class T> void show_whole(std::uint32_t tag, T const& value)
+    {
+        path_.push_back(tag);
+        visit(path_, {const_cast<T*>(&value), &write<T>});
+        path_.pop_back();
+    }
+
 protected:
     ~StateParts() = default;
 
