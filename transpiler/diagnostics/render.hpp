@@ -4,6 +4,7 @@
 #include "source/source_file.hpp"
 
 #include <string>
+#include <string_view>
 
 namespace janus::diagnostics {
 
@@ -26,5 +27,8 @@ namespace janus::diagnostics {
 /// Everything in the sink as JSON lines; no summary.
 [[nodiscard]] std::string render_json(Diagnostics const& diagnostics,
                                       source::SourceSet const& sources);
+
+/// The text in double quotes, with JSON's escapes.
+[[nodiscard]] std::string json_string(std::string_view text);
 
 } // namespace janus::diagnostics

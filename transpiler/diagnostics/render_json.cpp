@@ -5,9 +5,7 @@
 
 namespace janus::diagnostics {
 
-namespace {
-
-std::string quoted(std::string_view text)
+std::string json_string(std::string_view text)
 {
     std::string out = "\"";
     for (char const character : text) {
@@ -26,6 +24,8 @@ std::string quoted(std::string_view text)
     return out + '"';
 }
 
+namespace {
+
 std::string location(source::Span span, source::SourceSet const& sources)
 {
     if (span.file >= sources.size()) {
@@ -35,7 +35,7 @@ std::string location(source::Span span, source::SourceSet const& sources)
     auto const begin = file.position(span.begin);
     auto const end = file.position(span.end);
     return fmt::format(R"({{"file":{},"line":{},"column":{},"end_line":{},"end_column":{}}})",
-                       quoted(file.path()), begin.line, begin.column, end.line, end.column);
+                       json_string(file.path()), begin.line, begin.column, end.line, end.column);
 }
 
 std::string fixes(Diagnostic const& diagnostic, source::SourceSet const& sources)
@@ -43,10 +43,10 @@ std::string fixes(Diagnostic const& diagnostic, source::SourceSet const& sources
     if (diagnostic.help.empty() && diagnostic.replacement.empty()) {
         return "[]";
     }
-    std::string out = fmt::format(R"([{{"description":{})", quoted(diagnostic.help));
+    std::string out = fmt::format(R"([{{"description":{})", json_string(diagnostic.help));
     if (!diagnostic.replacement.empty()) {
-        out += fmt::format(R"(,"replacement":{},"location":{})", quoted(diagnostic.replacement),
-                           location(diagnostic.span, sources));
+        out += fmt::format(R"(,"replacement":{},"location":{})",
+                           json_string(diagnostic.replacement), location(diagnostic.span, sources));
     }
     return out + "}]";
 }
@@ -65,14 +65,15 @@ std::string render_json(Diagnostic const& diagnostic, source::SourceSet const& s
             continue;
         }
         related += fmt::format(R"({}{{"location":{},"text":{}}})", related.empty() ? "" : ",",
-                               location(place.span, sources), quoted(place.text));
+                               location(place.span, sources), json_string(place.text));
     }
     return fmt::format(
         R"({{"schema_version":1,"code":"{}","severity":"{}","location":{},"summary":{},)"
         R"("explanation":{},"fixes":{},"related":[{}]}})"
         "\n",
         name_of(diagnostic.code), name_of(diagnostic.severity), location(diagnostic.span, sources),
-        quoted(diagnostic.message), quoted(explanation), fixes(diagnostic, sources), related);
+        json_string(diagnostic.message), json_string(explanation), fixes(diagnostic, sources),
+        related);
 }
 
 std::string render_json(Diagnostics const& diagnostics, source::SourceSet const& sources)

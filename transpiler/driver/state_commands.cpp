@@ -20,20 +20,25 @@ int become_tool(CommandLine const& line, Words const& operands)
                 "; it comes with the Janus runtime");
 }
 
-/// False, with the reason on standard error, if the files are no program.
+/// False, with the reason on standard error, if the files are no program or `out` fails.
 bool write_schemas(CommandLine const& line, Words const& files, std::ostream& out)
 {
     Options options = line.options;
     options.goal = Goal::check;
     options.load.files = files;
     auto const result = compile(Disk{}, options);
-    if (!result->ok())
-        return report(*result, line.json) == 0;
+    if (!result->ok()) {
+        report(*result, line.json);
+        return false;
+    }
     std::string all;
     for (semantics::Actor const& actor : result->program->actors)
         if (std::string const schema = semantics::schema_of(actor); !schema.empty())
             all += (all.empty() ? "" : ", ") + schema;
-    return (out << '[' << all << ']' << std::endl) || fail("cannot write the schemas") == 0;
+    out << '[' << all << ']' << std::endl;
+    if (!out)
+        fail("cannot write the schemas");
+    return !out.fail();
 }
 
 } // namespace

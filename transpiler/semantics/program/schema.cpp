@@ -1,5 +1,7 @@
 #include "semantics/program/schema.hpp"
 
+#include "diagnostics/render.hpp"
+
 #include <fmt/format.h>
 #include <map>
 
@@ -7,18 +9,8 @@ namespace janus::semantics {
 
 namespace {
 
+using diagnostics::json_string;
 using Texts = std::vector<std::string>;
-
-std::string json_string(std::string_view text)
-{
-    std::string out = "\"";
-    for (char const letter : text) {
-        bool const is_plain =
-            static_cast<unsigned char>(letter) >= ' ' && letter != '"' && letter != '\\';
-        out += is_plain ? std::string(1, letter) : fmt::format("\\u{:04x}", int{letter});
-    }
-    return out + '"';
-}
 
 std::string json_array(Texts const& parts)
 {
@@ -78,14 +70,13 @@ public:
         }
     }
 
-    template <class Fields>
-    Texts fields(Fields const& all, Bound const& bound, bool of_grain = false)
+    template <class Fields> Texts fields(Fields const& all, Bound const& bound)
     {
         Texts members;
         for (Field const& field : all) {
             bool const is_local =
                 field.type->kind == TypeKind::function || field.type->kind == TypeKind::extern_type;
-            if (!field.transient && !is_local && (field.mutable_ || !of_grain))
+            if (!field.transient && !is_local)
                 members.push_back(
                     stored_member(field.name, type(field.type, bound), field.stored_as));
         }
@@ -146,7 +137,7 @@ std::string schema_of(Actor const& actor)
     if (!actor.grain || actor.options.persist == Persist::never)
         return {};
     SchemaWriter writer;
-    Texts const state = writer.fields(actor.state, {}, true);
+    Texts const state = writer.fields(actor.state, {});
     if (state.empty())
         return {};
     Texts older, migrates, key, types;
