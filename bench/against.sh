@@ -19,7 +19,7 @@ while (($# > 0)); do
     esac
     shift
 done
-[[ "$rounds" =~ ^[1-9][0-9]*$ ]] || { echo "bench: --rounds needs a number" >&2 && exit 2; }
+check_rounds
 
 before="$(older_build "$older" bin/workloads/ping_pong)/bin/workloads"
 

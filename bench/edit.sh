@@ -7,18 +7,7 @@ set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 source "$here/workloads.sh"
-declare -A builds=([now]="$(realpath "$1")")
-shift
-rounds=5
-while (($# > 0)); do
-    case "$1" in
-    --rounds) rounds="${2:-}" ;;
-    --against) builds[before]="$(older_build "${2:-}" bin/janusc)" ;;
-    *) echo "bench: unknown option '$1'" >&2 && exit 2 ;;
-    esac
-    shift 2 || break
-done
-[[ "$rounds" =~ ^[1-9][0-9]*$ ]] || { echo "bench: --rounds needs a number" >&2 && exit 2; }
+read_comparison "$@"
 
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT

@@ -6,20 +6,7 @@ set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 source "$here/workloads.sh"
-declare -A builds=([now]="$(realpath "$1")")
-shift
-rounds=5
-json=/dev/null
-while (($# > 0)); do
-    case "$1" in
-    --rounds) rounds="${2:-}" ;;
-    --json) json="$(realpath "${2:-}")" ;;
-    --against) builds[before]="$(older_build "${2:-}" bin/janusc)" ;;
-    *) echo "bench: unknown option '$1'" >&2 && exit 2 ;;
-    esac
-    shift 2 || break
-done
-[[ "$rounds" =~ ^[1-9][0-9]*$ ]] || { echo "bench: --rounds needs a number" >&2 && exit 2; }
+read_comparison --with-json "$@"
 
 disk="$(mktemp -d -p /var/tmp)" server="$(mktemp -d -p /var/tmp)" ram="$(mktemp -d -p /dev/shm)"
 postgresql() { bash "$here/../tests/harness/postgresql.sh" "$1" "$server" "${@:2}"; }

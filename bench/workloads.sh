@@ -37,3 +37,29 @@ older_build() { # FOLDER PROGRAM-IN-IT
     echo "bench: no $2 in '$1'; build it there with: ./dev bench W1a" >&2
     return 2
 }
+
+check_rounds() {
+    [[ "$rounds" =~ ^[1-9][0-9]*$ ]] || { echo "bench: --rounds needs a number" >&2 && exit 2; }
+}
+
+# Sets builds[now], builds[before] if there is one, rounds and json.
+read_comparison() { # [--with-json] BUILD [--against OLDER] [--rounds N] [--json FILE]
+    json=""
+    [[ "$1" != --with-json ]] || { json=/dev/null && shift; }
+    declare -gA builds=([now]="$(realpath "$1")")
+    shift
+    rounds=5
+    while (($# > 0)); do
+        if [[ "$1" == --rounds ]]; then
+            rounds="${2:-}"
+        elif [[ "$1" == --against ]]; then
+            builds[before]="$(older_build "${2:-}" bin/janusc)"
+        elif [[ "$1" == --json && -n "$json" ]]; then
+            json="$(realpath "${2:-}")"
+        else
+            echo "bench: unknown option '$1'" >&2 && exit 2
+        fi
+        shift 2 || break
+    done
+    check_rounds
+}

@@ -69,7 +69,7 @@ expect_output 'all the same'
 
 # Files of others stay, wherever the cache is put.
 mkdir -p home/{work,entry}
-echo mine | tee home/work/my-thesis >home/entry/my-thesis
+echo mine | tee home/{work,entry}/my-thesis >/dev/null
 touch -d yesterday home/*/my-thesis
 JANUS_CACHE_DIR=home run cache clear
 [ "$(cat home/*/my-thesis | wc -l)" = 2 ] || fail "the cache removes what is not its own"

@@ -17,22 +17,9 @@ namespace fs = std::filesystem;
 
 namespace {
 
-class Folder {
-public:
-    Folder()
-    {
-        std::string pattern = (fs::temp_directory_path() / "janus-test-XXXXXX").string();
-        REQUIRE(::mkdtemp(pattern.data()));
-        path_ = pattern;
-    }
-    Folder(Folder const&) = delete;
-    Folder& operator=(Folder const&) = delete;
-    ~Folder() { fs::remove_all(path_); }
-    [[nodiscard]] fs::path operator/(char const* name) const { return path_ / name; }
-    [[nodiscard]] fs::path const& path() const { return path_; }
-
-private:
-    fs::path path_;
+struct Folder : TemporaryFolder {
+    Folder() : TemporaryFolder(fs::temp_directory_path()) {}
+    [[nodiscard]] fs::path operator/(char const* name) const { return path() / name; }
 };
 
 void age(fs::path const& path, std::chrono::hours age)
