@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs the actor workloads of two builds in turn, on one worker, and prints medians and their ratio:
-# what a change costs. `./dev bench --against` calls it.
+# Runs the actor workloads of two builds in turn, on one worker, and prints medians: of their times,
+# and of the ratio within each round, which a machine that changes its speed disturbs far less.
+# `./dev bench --against` calls it.
 #   against.sh PROGRAMS OLDER [--rounds N] [WORKLOAD...]
 # PROGRAMS is the build's bin folder; OLDER a build folder, or a checkout with build/release.
 set -euo pipefail
@@ -43,7 +44,7 @@ printf '%-8s %9s %9s %7s\n' "" before now ratio
 for line in "${workloads[@]}"; do
     read -r name program numbers <<<"$line"
     is_wanted "$name" ${wanted[@]+"${wanted[@]}"} || continue
-    old=() new=()
+    old=() new=() ratios=()
     for ((round = 0; round < rounds; ++round)); do
         # Who comes first changes, since the machine may grow warm or busy meanwhile.
         # shellcheck disable=SC2086
@@ -54,8 +55,8 @@ for line in "${workloads[@]}"; do
             new+=("$(measure "$programs" "$program" $numbers)")
             old+=("$(measure "$before" "$program" $numbers)")
         fi
+        ratios+=("$(awk "BEGIN { print ${new[-1]} / ${old[-1]} }")")
     done
-    printf '%s %s %s\n' "$name" "$(printf '%s\n' "${old[@]}" | median)" \
-        "$(printf '%s\n' "${new[@]}" | median)" |
-        awk '{ printf "%-8s %9.1f %9.1f %7.3f\n", $1, $2, $3, $3 / $2 }'
+    printf '%-8s %9.1f %9.1f %7.3f\n' "$name" "$(printf '%s\n' "${old[@]}" | median)" \
+        "$(printf '%s\n' "${new[@]}" | median)" "$(printf '%s\n' "${ratios[@]}" | median)"
 done
