@@ -13,6 +13,10 @@
 
 namespace janus {
 
+namespace detail {
+class MemberTable;
+} // namespace detail
+
 // From this many bytes on, a row is likely to be appended to.
 inline constexpr std::size_t large_value = 1'024;
 
@@ -83,6 +87,8 @@ struct StoreClaim {
     StoreKey key;
     std::uint64_t from = 0; // its owner
     std::uint64_t epoch = 0;
+    std::uint64_t to = 0;       // the next one, if that is not this process
+    bool spares_living = false; // `elsewhere` if the store knows that `from` still runs
 };
 
 struct ListResult {
@@ -132,6 +138,8 @@ public:
 
     // Changes nothing, whoever owns the row.
     virtual void read(StoreKey key, Loaded done) = 0;
+    // The same, but the bytes of another owner's row may be left out.
+    virtual void locate(StoreKey key, Loaded done) = 0;
     // Takes the row over, from a living owner too, unless owner or epoch have changed (`conflict`).
     // Nothing that the former owner writes lands afterwards.
     virtual void claim(StoreClaim claim, Loaded done) = 0;
@@ -150,6 +158,13 @@ public:
     // The types that have stored state: some look-ups for each, however many rows there are. Waits.
     virtual std::vector<StoredType> types(StoreUser const& user) = 0;
     virtual StoreTraits traits() const = 0;
+
+    // The number by which rows name this process, and a cluster this node.
+    virtual std::uint64_t owner() const = 0;
+    // From now on it has another number, and the former one counts as ended.
+    virtual void renew_owner() = 0;
+    // With a connection of its own, which no commit holds up. Throws StoreError.
+    virtual std::unique_ptr<detail::MemberTable> open_members() = 0;
 };
 
 // Not durable; for tests and programs that need nothing kept.

@@ -386,7 +386,7 @@ Turn end_incarnation(Cell& cell, ExitReason const& reason)
     tell_watchers(cell, reason);
     if (extras->grain != nullptr) {
         cell.inbox.fetch_and(~std::uintptr_t{closed}, std::memory_order_acq_rel);
-        extras->grain->ended(phase);
+        extras->grain->ended(phase, reason);
         return Turn::goes_on;
     }
     if (extras->supervisor.cell == nullptr) {

@@ -114,6 +114,9 @@ bool settle_grain(Cell& cell, Extras& extras, Turn& outcome)
     case Activation::Step::wait:
         outcome = park_or_go_on(cell, false);
         return false;
+    case Activation::Step::wait_for_message:
+        outcome = park_or_go_on(cell, true);
+        return false;
     case Activation::Step::failed:
         outcome = crash(cell, extras.grain->failure());
         return false;
@@ -241,6 +244,18 @@ Turn resume(Cell& cell)
     return Turn::goes_on;
 }
 
+Turn step_asleep(Cell& cell, Activation& grain)
+{
+    switch (grain.wake_up()) {
+    case Activation::Step::go_on:
+        return Turn::goes_on;
+    case Activation::Step::wait:
+        return park_or_go_on(cell, false);
+    default:
+        return grain.let_go() ? Turn::over : park_or_go_on(cell, true);
+    }
+}
+
 // Apart from the messages of an actor that has nothing but messages.
 [[gnu::noinline]] Turn step(Cell& cell)
 {
@@ -258,9 +273,7 @@ Turn resume(Cell& cell)
         return start_incarnation(cell);
     }
     if (phase == Phase::asleep) [[unlikely]] {
-        return cell.extras->grain->wake_up()  ? Turn::goes_on
-               : cell.extras->grain->let_go() ? Turn::over
-                                              : park_or_go_on(cell, true);
+        return step_asleep(cell, *cell.extras->grain);
     }
     if (cell.body != nullptr && cell.body->handles_signals()) {
         auto& body = static_cast<SignalBody&>(*cell.body);

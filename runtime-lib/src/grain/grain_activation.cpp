@@ -57,22 +57,27 @@ EffectBuffer* GrainActivation::effects()
     return now_ ? &now_->effects : nullptr;
 }
 
-bool GrainActivation::wake_up()
+GrainActivation::Step GrainActivation::wake_up()
 {
+    // The turns before a crash still count, and the next incarnation must read them.
+    if (commits_ && commits_->state() == CommitQueue::State::open) {
+        return Step::wait;
+    }
+    commits_.reset();
     // A stop that came while it slept has nothing to stop.
     cell_.inbox.fetch_and(~std::uintptr_t{closed}, std::memory_order_acq_rel);
     if (host_.is_stopping()) {
         refusal_ = AskError{AskError::ActorDead{}};
         refuse_waiting_messages();
         tell(until_awake_);
-        return false;
+        return Step::wait_for_message;
     }
     bool const rings = alarm_ && alarm_->timer.fired.exchange(false, std::memory_order_acq_rel);
     if (rings) {
         alarm_->is_set = false;
     }
     if (!has_message(cell_) && !wanted_ && !rings) {
-        return false;
+        return Step::wait_for_message;
     }
     wanted_ = false;
     now_ = std::make_unique<Incarnation>();
@@ -83,7 +88,7 @@ bool GrainActivation::wake_up()
     cell_.phase.store(Phase::starting, std::memory_order_relaxed);
     current().effects = &now_->effects;
     host_.woke_up();
-    return true;
+    return Step::go_on;
 }
 
 bool GrainActivation::let_go()
@@ -109,7 +114,7 @@ void GrainActivation::detach() noexcept
     }
 }
 
-void GrainActivation::ended(Phase phase)
+void GrainActivation::ended(Phase phase, ExitReason const&)
 {
     bool const was_awake = now_ != nullptr;
     if (was_awake && alarm_ && type_.persist == Persist::never) {
@@ -239,7 +244,7 @@ void GrainActivation::release_claims()
     if (type_.persist == Persist::never) {
         return;
     }
-    if (now_->etag == 0) {
+    if (now_->etag == 0 && (!commits_ || commits_->state() == CommitQueue::State::failed)) {
         host_.release({std::string(type_.name), key_});
     }
     for (std::string_view const older : type_.older_names) {
@@ -317,8 +322,11 @@ void GrainActivation::activated()
 {
     now_->effects.release();
     now_->idle_since = now_milliseconds(cell_);
-    if (type_.persist != Persist::never) {
-        now_->stored.begin(*now_, now_->load->result.row.bytes);
+    StoreRow& row = now_->load->result.row;
+    if (row.bytes.size() >= StoredState::huge && row.revision == type_.revision && !has_tasks()) {
+        now_->stored.adopt(*now_, std::move(row.bytes));
+    } else if (type_.persist != Persist::never) {
+        now_->stored.begin(*now_, row.bytes);
     }
     now_->load.reset();
     tell(until_awake_);
@@ -399,7 +407,7 @@ void GrainActivation::request_save()
 
 bool GrainActivation::is_saved() const
 {
-    return !now_->save_wanted && !now_->commit;
+    return !now_->save_wanted && !commits_;
 }
 
 void GrainActivation::reload()

@@ -22,7 +22,8 @@ GrainActivation::Step GrainActivation::before_wait(Wait wait)
         case Wait::message:
             return settle_receive();
         case Wait::interleaved:
-            return settle_message(Moment::mid_turn) ? Step::go_on : Step::wait;
+            settle_message(Moment::mid_turn);
+            return commit_is_open() ? Step::wait : Step::go_on;
         case Wait::other:
             break;
         }
@@ -38,29 +39,35 @@ std::exception_ptr GrainActivation::failure() const
     return now_->failure;
 }
 
-// Adopts a commit that is done. Throws if it failed: the activation then ends.
+// Adopts commits that are done. Throws if one failed: the activation then ends.
 bool GrainActivation::commit_is_open()
 {
-    if (!now_->commit) {
+    if (!commits_) {
         return false;
     }
-    switch (now_->commit->state()) {
-    case GrainCommit::State::open:
+    switch (commits_->state()) {
+    case CommitQueue::State::open:
         return true;
-    case GrainCommit::State::failed:
-        fail_with_store(AskError{AskError::StorageFailed{now_->commit->maybe_stored()}},
-                        now_->commit->fault());
-    case GrainCommit::State::stored:
+    case CommitQueue::State::failed:
+        now_->effects.drop(AskError{AskError::StorageFailed{false}});
+        fail_with_store(AskError{AskError::StorageFailed{commits_->maybe_stored()}},
+                        commits_->fault());
+    case CommitQueue::State::stored:
         break;
     }
     host_.store_trouble().end();
-    now_->etag = now_->commit->etag();
-    now_->stored_at = Timestamp::from_milliseconds(now_->commit->stored_at());
-    if (now_->commit->erases()) {
-        now_->stored_at = none;
-    }
-    now_->commit.reset();
+    now_->etag = std::exchange(commits_, nullptr)->etag();
     return false;
+}
+
+bool GrainActivation::has_unstored_turns() const noexcept
+{
+    return commits_ && commits_->state() != CommitQueue::State::stored;
+}
+
+void GrainActivation::release_effects()
+{
+    commits_ ? commits_->add(now_->effects) : now_->effects.release();
 }
 
 void GrainActivation::leave_unchanged()
@@ -80,7 +87,6 @@ void GrainActivation::start_commit(Moment moment)
 {
     StoreWrite write;
     write.key = {std::string(type_.name), key_};
-    write.expect_etag = now_->etag;
     write.epoch = now_->epoch;
     write.write_id = cell_.runtime->random().next();
     write.stored_at = cell_.runtime->clock().wall_nanoseconds() / 1'000'000;
@@ -97,15 +103,18 @@ void GrainActivation::start_commit(Moment moment)
         now_->stored.write(*now_, moment, write);
         write.next_reminder = now_->next_reminder();
     }
-    now_->commit = std::make_shared<GrainCommit>(cell_);
-    now_->commit->start(host_.store(), std::move(write), now_->effects);
+    now_->stored_at =
+        write.erase ? Option<Timestamp>() : Timestamp::from_milliseconds(write.stored_at);
+    if (!commits_) {
+        commits_ = std::make_shared<CommitQueue>(cell_, host_.store(), now_->etag);
+    }
+    commits_->add(std::move(write), now_->effects);
 }
 
-// Only one write is under way at a time; a second save waits for the end of the turn.
 void GrainActivation::save_now()
 {
     request_save();
-    if (type_.persist != Persist::never && now_->save_wanted && !commit_is_open() &&
+    if (type_.persist != Persist::never && now_->save_wanted &&
         (now_->erase_wanted || has_changed(Moment::mid_turn))) {
         start_commit(Moment::mid_turn);
     }
@@ -140,46 +149,64 @@ void GrainActivation::end_interleaved(bool untouched) noexcept
     now_->untouched = untouched;
 }
 
-// The message is done: what it changed is stored before the next one begins.
-bool GrainActivation::settle_message(Moment moment)
+// The message is done: what it changed is on its way to the store, and what it sent behind that.
+void GrainActivation::settle_message(Moment moment)
 {
-    for (;;) {
-        if (commit_is_open()) {
-            return false;
+    if (type_.persist == Persist::never) { // a grain without a store begins anew all the same
+        if (std::exchange(now_->erase_wanted, false)) {
+            now_->grain->construct();
         }
-        if (type_.persist == Persist::never) { // a grain without a store begins anew all the same
-            if (std::exchange(now_->erase_wanted, false)) {
-                now_->grain->construct();
-            }
-            break;
-        }
-        bool const due = store_is_due();
-        if (!now_->erase_wanted && !(due && has_changed(moment))) {
-            break;
-        }
+    } else if (bool const due = store_is_due();
+               now_->erase_wanted || (due && has_changed(moment))) {
         start_commit(moment);
     }
     now_->untouched = false;
     now_->save_wanted = false;
-    now_->effects.release();
-    return true;
+    release_effects();
 }
 
-// A handler may have a `receive` of its own, and tasks that share the state may outlive it.
-Moment GrainActivation::moment_in_receive() const
+// They share the state, and may outlive the handler that started them.
+bool GrainActivation::has_tasks() const
 {
     Extras const& extras = *cell_.extras;
-    bool const is_alone = cell_.next == cell_.root && extras.interrupted.empty() &&
-                          extras.scopes == nullptr && !(extras.loose_tasks && extras.strand);
-    return is_alone ? Moment::at_rest : Moment::mid_turn;
+    return extras.scopes != nullptr || (extras.loose_tasks && extras.strand);
+}
+
+// A handler may have a `receive` of its own.
+Moment GrainActivation::moment_in_receive() const
+{
+    bool const is_alone = cell_.next == cell_.root && cell_.extras->interrupted.empty();
+    return is_alone && !has_tasks() ? Moment::at_rest : Moment::mid_turn;
 }
 
 GrainActivation::Step GrainActivation::settle_receive()
 {
-    if (!settle_message(moment_in_receive())) {
-        return Step::wait;
+    Moment const moment = moment_in_receive();
+    settle_message(moment);
+    if (commit_is_open()) {
+        if (moment != Moment::at_rest || type_.persist != Persist::turn) {
+            return Step::wait;
+        }
+        if (Step const step = step_beside_commit(); step != Step::go_on) {
+            now_->untouched = true; // no code of the grain runs until it comes here again
+            return step;
+        }
     }
     return ring() ? Step::go_on : step_for_idleness();
+}
+
+// Only a request begins before the turns ahead of it are stored: if they fail it does too, and a
+// message that nobody waits for would be lost without a word.
+GrainActivation::Step GrainActivation::step_beside_commit()
+{
+    if (cell_.phase.load(std::memory_order_relaxed) != Phase::running || commits_->is_full()) {
+        return Step::wait;
+    }
+    if (!has_message(cell_)) {
+        return Step::wait_for_message;
+    }
+    AnswerSlot const* const request = request_slot(cell_.queue->slot);
+    return request != nullptr && request->operations->is_request ? Step::go_on : Step::wait;
 }
 
 // In the middle of a message: only what somebody must see before this one can go on is stored.

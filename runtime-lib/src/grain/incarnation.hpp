@@ -16,7 +16,7 @@
 #include <janus/list.hpp>
 #include <janus/store.hpp>
 
-#include "grain/grain_commit.hpp"
+#include "grain/commit_queue.hpp"
 #include "grain/stored_state.hpp"
 #include "message/effect_buffer.hpp"
 
@@ -53,7 +53,6 @@ struct GrainActivation::Incarnation final : Pooled, LiveState {
     Grain* grain = nullptr;
     EffectBuffer effects; // of the turn under way
     std::shared_ptr<GrainLoad> load;
-    std::shared_ptr<GrainCommit> commit;
     StoredState stored;
     UnknownFields unknown;
     Reminders reminders;

@@ -25,6 +25,13 @@ void StoredState::begin(LiveState& state, std::string_view loaded)
     checksum_ = snapshot_ == loaded ? checksum_ : 0;
 }
 
+void StoredState::adopt(LiveState& state, std::string loaded)
+{
+    snapshot_ = std::move(loaded);
+    checksum_ = 0;
+    rest(state, Moment::at_rest);
+}
+
 // The state is what is stored.
 void StoredState::rest(LiveState& state, Moment moment)
 {

@@ -24,6 +24,10 @@ public:
     // Once: the state counts as unchanged from here. `loaded` are the bytes that `load` made.
     void begin(LiveState& state, std::string_view loaded);
 
+    // The same at rest, for a state that is too `huge` to be encoded just for that. Its first write
+    // is a snapshot, as it is for every state that was stored with changes.
+    void adopt(LiveState& state, std::string loaded);
+    static constexpr std::size_t huge = std::size_t{4} << 20;
     bool has_changed(LiveState& state, Moment moment);
     // Right after `has_changed`: fills in what to store.
     void write(LiveState& state, Moment moment, StoreWrite& write);

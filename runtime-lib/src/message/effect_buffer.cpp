@@ -29,6 +29,9 @@ bool EffectBuffer::holds_message() const
 
 void EffectBuffer::append(EffectBuffer& other)
 {
+    if (effects_.empty()) {
+        return effects_.swap(other.effects_);
+    }
     effects_.insert(effects_.end(), other.effects_.begin(), other.effects_.end());
     other.effects_.clear();
 }

@@ -15,11 +15,18 @@ void BatchingStore::read(StoreKey key, Loaded done)
     enqueue({.call = Call::read, .write = {std::move(key)}, .loaded = std::move(done)});
 }
 
+void BatchingStore::locate(StoreKey key, Loaded done)
+{
+    enqueue({.call = Call::locate, .write = {std::move(key)}, .loaded = std::move(done)});
+}
+
 void BatchingStore::claim(StoreClaim claim, Loaded done)
 {
     enqueue({.call = Call::claim,
              .write = {.key = std::move(claim.key), .epoch = claim.epoch},
              .from = claim.from,
+             .to = claim.to != 0 ? claim.to : owner(),
+             .spares_living = claim.spares_living,
              .loaded = std::move(done)});
 }
 

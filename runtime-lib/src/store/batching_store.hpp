@@ -17,6 +17,7 @@ namespace janus::detail {
 class BatchingStore : public Store {
 public:
     void read(StoreKey key, Loaded done) final;
+    void locate(StoreKey key, Loaded done) final;
     void claim(StoreClaim claim, Loaded done) final;
     void list(StoreKey from, std::size_t limit, Listed done) final;
     void due(std::int64_t until, std::size_t limit, Listed done) final;
@@ -26,12 +27,14 @@ public:
     StoreTraits traits() const final { return {true, true, max_value_, max_batch}; }
 
 protected:
-    enum class Call : std::uint8_t { read, claim, load, commit, release, list, due };
+    enum class Call : std::uint8_t { read, locate, claim, load, commit, release, list, due };
     // A call, and then its result.
     struct Request {
         Call call;
         StoreWrite write;       // all have its key; `claim` its epoch, `due` its reminder too
-        std::uint64_t from = 0; // of `claim`
+        std::uint64_t from = 0; // of `claim`, as are the next two
+        std::uint64_t to = 0;
+        bool spares_living = false;
         std::uint64_t limit = 0;
         Loaded loaded = {};
         Committed committed = {};

@@ -2,38 +2,47 @@
 
 #include <utility>
 
+#include "store/forwarding_store.hpp"
+
 namespace janus::detail {
 
 namespace {
 
-class FaultyStore final : public Store {
+class FaultyStore final : public ForwardingStore {
 public:
     FaultyStore(std::unique_ptr<Store> store, Faults& faults)
-        : store_(std::move(store)), faults_(faults)
+        : ForwardingStore(std::move(store)), faults_(faults)
     {}
 
     void load(StoreKey key, Loaded done) override
     {
-        if (faults_.strikes(Faults::Site::commit_is_late)) {
-            faults_.later([this, key = std::move(key), done = std::move(done)]() mutable {
-                store_->load(std::move(key), std::move(done));
+        perhaps_late([=, this] { store_->load(key, done); });
+    }
+
+    // The row may have changed by the time the answer comes.
+    void locate(StoreKey key, Loaded done) override
+    {
+        store_->locate(std::move(key),
+                       [=, this](LoadResult found) { perhaps_late([=] { done(found); }); });
+    }
+
+    void claim(StoreClaim claim, Loaded done) override
+    {
+        perhaps_late([=, this] {
+            bool const is_unknown = faults_.strikes(Faults::Site::outcome_unknown);
+            store_->claim(claim, [=](LoadResult found) {
+                done(is_unknown ? LoadResult{StoreStatus::unknown, {}} : std::move(found));
             });
-            return;
-        }
-        store_->load(std::move(key), std::move(done));
+        });
     }
 
     void commit(StoreWrite write, Committed done) override
     {
-        if (faults_.strikes(Faults::Site::commit_is_late)) {
-            ++late_commits_;
-            faults_.later([this, write = std::move(write), done = std::move(done)]() mutable {
-                --late_commits_;
-                commit_now(std::move(write), std::move(done));
-            });
-            return;
-        }
-        commit_now(std::move(write), std::move(done));
+        ++late_commits_;
+        perhaps_late([=, this] {
+            --late_commits_;
+            commit_now(write, done);
+        });
     }
 
     // Not before a commit that was put off: that would find no claim.
@@ -43,25 +52,13 @@ public:
             store_->release(std::move(key));
         }
     }
-    void read(StoreKey key, Loaded done) override { store_->read(std::move(key), std::move(done)); }
-    void claim(StoreClaim claim, Loaded done) override
-    {
-        store_->claim(std::move(claim), std::move(done));
-    }
-    void list(StoreKey from, std::size_t limit, Listed done) override
-    {
-        store_->list(std::move(from), limit, std::move(done));
-    }
-    void due(std::int64_t until, std::size_t limit, Listed done) override
-    {
-        store_->due(until, limit, std::move(done));
-    }
-
-    std::vector<StoredType> types(StoreUser const& user) override { return store_->types(user); }
-
-    StoreTraits traits() const override { return store_->traits(); }
 
 private:
+    void perhaps_late(std::function<void()> call)
+    {
+        faults_.strikes(Faults::Site::commit_is_late) ? faults_.later(std::move(call)) : call();
+    }
+
     void commit_now(StoreWrite write, Committed done)
     {
         if (faults_.strikes(Faults::Site::commit_refused)) {
@@ -76,7 +73,6 @@ private:
         store_->commit(std::move(write), std::move(done));
     }
 
-    std::unique_ptr<Store> const store_;
     Faults& faults_;
     std::size_t late_commits_ = 0;
 };

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "seams/lock.hpp"
+#include "store/member_table.hpp"
 #include "store/memory_row.hpp"
 
 namespace janus::detail {
@@ -25,19 +26,23 @@ public:
             return LoadResult{StoreStatus::done, rows_.contains(key) ? rows_[key] : StoreRow()};
         }));
     }
+    void locate(StoreKey key, Loaded done) override { read(std::move(key), std::move(done)); }
+
     void claim(StoreClaim claim, Loaded done) override
     {
         done(locked([&] {
             StoreRow& row = rows_[claim.key];
             bool const is_as_read = row.owner == claim.from && row.epoch == claim.epoch;
-            return is_as_read ? take_over(row) : LoadResult{StoreStatus::conflict, {}};
+            return is_as_read ? take_over(row, claim.to != 0 ? claim.to : owner_)
+                              : LoadResult{StoreStatus::conflict, {}};
         }));
     }
     void load(StoreKey key, Loaded done) override
     {
         done(locked([&] {
             StoreRow& row = rows_[key];
-            return row.owner == owner_ ? LoadResult{StoreStatus::done, row} : take_over(row);
+            return row.owner == owner_ ? LoadResult{StoreStatus::done, row}
+                                       : take_over(row, owner_);
         }));
     }
     void commit(StoreWrite write, Committed done) override
@@ -87,6 +92,13 @@ public:
     }
     std::vector<StoredType> types(StoreUser const&) override { return {}; } // it is new
     StoreTraits traits() const override { return {false, false, std::size_t{1} << 30, 1}; }
+    std::uint64_t owner() const override { return owner_; }
+    void renew_owner() override { owner_ += std::uint64_t{1} << 32; }
+    std::unique_ptr<MemberTable> open_members() override
+    {
+        throw StoreError("the nodes of a cluster cannot share the store 'memory'\n"
+                         "Give all of them the same file or postgresql://… with --store.");
+    }
 
 private:
     // Callbacks run outside of the lock: they may call again.
@@ -95,16 +107,16 @@ private:
         LockGuard const guard(table_->lock);
         return work();
     }
-    LoadResult take_over(StoreRow& row) const
+    static LoadResult take_over(StoreRow& row, std::uint64_t owner)
     {
-        row.owner = owner_;
+        row.owner = owner;
         ++row.epoch;
         return {StoreStatus::done, row};
     }
 
     std::shared_ptr<Table> const table_;
     std::map<StoreKey, StoreRow>& rows_;
-    std::uint64_t const owner_;
+    std::uint64_t owner_;
 };
 
 MemoryRows::MemoryRows() : table_(std::make_shared<Table>()) {}

@@ -1,8 +1,10 @@
 #include <janus/detail/task/spawn_blocking.hpp>
 
+#include <janus/detail/actor/activation.hpp>
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
+#include "actor/extras.hpp"
 #include "message/runtime.hpp"
 #include "seams/lock.hpp"
 #include "seams/side_threads.hpp"
@@ -54,12 +56,34 @@ bool BlockingWait::await_suspend(std::coroutine_handle<> caller)
     }
     job_->wait_in(cell);
     suspend(cell, caller, *this);
-    job_->start(job_);
+    is_ready(*this);
     return true;
+}
+
+// Files and other machines must not learn what a grain's earlier turns may yet fail to store.
+bool BlockingWait::is_ready(Waiter const& waiter) noexcept
+{
+    auto const& self = static_cast<BlockingWait const&>(waiter);
+    if (!self.has_started_) {
+        Extras const* const extras = current_cell().extras;
+        if (extras != nullptr && extras->grain != nullptr && extras->grain->has_unstored_turns()) {
+            return false;
+        }
+        self.has_started_ = true;
+        try {
+            self.job_->start(self.job_);
+        } catch (...) {
+            self.failure_ = std::current_exception();
+        }
+    }
+    return self.failure_ || self.job_->is_finished();
 }
 
 void BlockingWait::await_resume() const
 {
+    if (failure_) {
+        std::rethrow_exception(failure_);
+    }
     if (!job_->is_finished()) {
         throw Cancelled();
     }

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "providers.hpp"
+#include "store/member_table.hpp"
 #include "store_calls.hpp"
 
 using janus::CommitResult;
@@ -239,4 +240,73 @@ TEMPLATE_TEST_CASE("rows are listed by their keys and by their reminders", "[sto
     CHECK(listed(&Store::list, keys[1], 9) == Keys{keys[1], keys[3], keys[4]});
     CHECK(listed(&Store::due, 20, 9) == Keys{keys[4], keys[3]});
     CHECK(listed(&Store::due, 99, 1) == Keys{keys[4]});
+}
+
+TEMPLATE_TEST_CASE("a row that was given away refuses its former owner", "[store]", ModelProvider,
+                   SqliteProvider, PostgresqlServer)
+{
+    TestType provider;
+    auto const one = provider.open();
+    auto const other = provider.open();
+    StoreKey const key{"m.Account", "k"};
+    REQUIRE(commit(*one, write_of(key, 0, load(*one, key).row.epoch, "one")).etag == 1);
+    janus::StoreClaim const gift{key, one->owner(), 1, other->owner()};
+    CHECK(result_of<LoadResult>(*one, &Store::claim, gift).status == StoreStatus::done);
+    CHECK(commit(*one, write_of(key, 1, 2, "late")).status == StoreStatus::conflict);
+    CHECK(result_of<LoadResult>(*one, &Store::locate, key).row.owner == other->owner());
+    CHECK(result_of<LoadResult>(*other, &Store::locate, key).row.bytes == "one");
+    CHECK(commit(*other, write_of(key, 1, 2, "two")).status == StoreStatus::done);
+    other->renew_owner();
+    CHECK(commit(*other, write_of(key, 2, 2, "late")).status == StoreStatus::conflict);
+}
+
+TEMPLATE_TEST_CASE("in a batch each commit has its own outcome", "[store]", SqliteProvider,
+                   PostgresqlServer)
+{
+    TestType provider;
+    auto const store = provider.open();
+    std::vector<std::promise<CommitResult>> results(30);
+    auto const key = [](std::size_t i) { return StoreKey{"m.Account", std::to_string(i)}; };
+    for (std::size_t i = 0; i < results.size(); ++i) {
+        commit(*store, write_of(key(i), 0, load(*store, key(i)).row.epoch, "old"));
+        StoreWrite more = write_of(key(i), 1, 1, "er");
+        more.appends = true;
+        commit(*store, more);
+    }
+    // On the store's thread, so that all are queued before it goes on.
+    store->read(key(0), [&](LoadResult const&) {
+        for (std::size_t i = 0; i < results.size(); ++i) {
+            StoreWrite write = write_of(key(i), i % 3 == 0 ? 7 : 2, 1, "new");
+            write.erase = i % 3 == 1;
+            store->commit(write, [&, i](CommitResult result) { results[i].set_value(result); });
+        }
+    });
+    for (std::size_t i = 0; i < results.size(); ++i) {
+        CHECK((wait_for(results[i].get_future()).status == StoreStatus::done) == (i % 3 != 0));
+        CHECK(load(*store, key(i)).row.bytes == std::array{"older", "", "new"}[i % 3]);
+    }
+}
+
+TEMPLATE_TEST_CASE("the table of members takes one of two changes, and no death after a beat",
+                   "[store]", SqliteProvider, PostgresqlServer)
+{
+    using janus::detail::TableResult;
+    TestType provider;
+    auto const store = provider.open();
+    auto const table = store->open_members();
+    auto const exchange = [&](janus::detail::TableRequest request) {
+        auto const result = std::make_shared<std::promise<TableResult>>();
+        table->exchange(request, [result](TableResult found) { result->set_value(found); });
+        return wait_for(result->get_future());
+    };
+    std::uint64_t const me = store->owner();
+    REQUIRE(exchange({.beats = me, .document = "one"}).fault == "");
+    TableResult const lost = exchange({.beats = me, .report = "well", .document = "two"});
+    CHECK((!lost.was_replaced && lost.version == 1 && lost.document == "one"));
+    CHECK((lost.heartbeats.at(0).report == "well" && !lost.heartbeats[0].has_ended));
+    for (std::uint64_t const seen : {1U, 2U}) {
+        CHECK(exchange({.document = "dead", .version = 1, .silent = me, .silent_counter = seen})
+                  .was_replaced == (seen == 2));
+    }
+    CHECK(exchange({.beats = me + 1, .forgotten = {me}}).heartbeats.size() == 1);
 }

@@ -38,13 +38,35 @@ PGconn* connect_to(std::string const& url)
     return pq().connectdbParams(keys.data(), values.data(), 1);
 }
 
+void append_big_endian(std::string& bytes, std::uint64_t number, int bits)
+{
+    for (int shift = bits - 8; shift >= 0; shift -= 8) {
+        bytes += static_cast<char>(number >> shift);
+    }
+}
+
 } // namespace
 
 Pipeline::Value::Value(std::uint64_t number)
 {
-    for (int shift = 56; shift >= 0; shift -= 8) {
-        number_ += static_cast<char>(number >> shift);
+    append_big_endian(encoded_, number, 64);
+}
+
+// Dimensions, whether it may hold NULL, the type, the length, the first index.
+Pipeline::Value::Value(Array const& array)
+{
+    for (std::uint32_t const word : {1U, 1U, std::uint32_t{array.element_}, array.count_, 1U}) {
+        append_big_endian(encoded_, word, 32);
     }
+    encoded_ += array.elements_;
+}
+
+void Pipeline::Array::add(Value const& value)
+{
+    std::string_view const bytes = value.bytes();
+    append_big_endian(elements_, bytes.data() == nullptr ? UINT32_MAX : bytes.size(), 32);
+    elements_ += bytes;
+    ++count_;
 }
 
 Pipeline::Rows::Rows(pg_result* result) : result_(result, pq().clear) {}
@@ -65,10 +87,10 @@ std::string_view Pipeline::Rows::bytes(int column, int row) const
             static_cast<std::size_t>(pq().getlength(result_.get(), row, column))};
 }
 
-std::uint64_t Pipeline::Rows::number(int column) const
+std::uint64_t Pipeline::Rows::number(int column, int row) const
 {
     std::uint64_t value = 0;
-    for (char const byte : bytes(column)) {
+    for (char const byte : bytes(column, row)) {
         value = value << 8 | static_cast<unsigned char>(byte);
     }
     return value;

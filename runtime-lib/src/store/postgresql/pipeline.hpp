@@ -26,17 +26,33 @@ struct PostgresError : std::runtime_error {
 
 class Pipeline {
 public:
+    class Array;
+
     // A bigint, or a text or bytea, or NULL.
     class Value {
     public:
         Value(std::uint64_t number);
         Value(std::string const& bytes) : bytes_(bytes) {}
         Value(std::nullptr_t) {}
-        std::string_view bytes() const { return number_.empty() ? bytes_ : number_; }
+        Value(Array const& array);
+        std::string_view bytes() const { return encoded_.empty() ? bytes_ : encoded_; }
 
     private:
-        std::string number_;
+        std::string encoded_;
         std::string_view bytes_;
+    };
+
+    class Array {
+    public:
+        enum Element : std::uint32_t { bytea = 17, bigint = 20, text = 25 }; // as in pg_type
+        explicit Array(Element element = bigint) : element_(element) {}
+        void add(Value const& value);
+
+    private:
+        friend Value;
+        Element element_;
+        std::uint32_t count_ = 0;
+        std::string elements_;
     };
 
     class Rows {
@@ -45,7 +61,7 @@ public:
         int count() const;
         bool is_null(int column) const;
         std::string_view bytes(int column, int row = 0) const;
-        std::uint64_t number(int column) const;
+        std::uint64_t number(int column, int row = 0) const;
 
     private:
         std::shared_ptr<pg_result> result_;

@@ -3,40 +3,17 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
 #include "seams/threads.hpp"
 #include "store/batching_store.hpp"
+#include "store/postgresql/postgresql_members.hpp"
 #include "store/postgresql/schema.hpp"
+#include "store/postgresql/server_fault.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-// Without what may hold a password.
-std::string shown_url(std::string url)
-{
-    std::size_t const user = url.find("//") + 2;
-    url = url.substr(0, url.find("password="));
-    if (std::size_t const at = url.rfind('@'), colon = url.find(':', user);
-        at != url.npos && colon < at) {
-        url.erase(colon, at - colon);
-    }
-    return url.substr(0, url.find('?'));
-}
-
-std::string remedy_for(PostgresError const& error)
-{
-    if (error.state.empty()) {
-        return "Check that the server runs, and the host, user, password and database of --store.";
-    }
-    if (error.state == "42501") {
-        return "Let the user create tables in its schema, and read and write those named janus_*.";
-    }
-    if (error.state == "F0000") {
-        return "Set it to on, for the server or for this user.";
-    }
-    return error.state == "53100" ? "Free some space on the server." : "See the server's log.";
-}
 
 // Others in its batch may well succeed: a deadlock (40), a key too long (54), a constraint (23), a
 // damaged page (XX).
@@ -86,10 +63,10 @@ public:
                 refuse("it was written by a newer Janus",
                        "It was not changed. Build the program with that Janus.");
             }
-            owner_ = new_owner(*server_);
+            renewed_owner_ = owner_ = new_owner(*server_);
             begin_session(*server_, owner_);
         } catch (PostgresError const& error) {
-            refuse(cause_of(error), remedy_for(error));
+            refuse(cause_of(error, url), remedy_for(error));
         }
         start();
         // Without a session this process counts as dead, so an idle one must notice the loss too.
@@ -133,17 +110,11 @@ public:
         }
     }
 
-private:
-    // The first line of it; libpq quotes a URL that it cannot read.
-    std::string cause_of(PostgresError const& error) const
-    {
-        std::string text = error.what();
-        if (std::size_t const at = text.find(url_); at != text.npos) {
-            text.replace(at, url_.size(), name());
-        }
-        return text.substr(0, text.find('\n'));
-    }
+    std::uint64_t owner() const override { return renewed_owner_; }
+    void renew_owner() override { renewed_owner_ = next_owner(renewed_owner_); }
+    std::unique_ptr<MemberTable> open_members() override { return open_postgresql_members(url_); }
 
+private:
     void run(Requests requests) override
     {
         bool is_sent = false;
@@ -151,9 +122,11 @@ private:
             if (!server_) {
                 begin_session(server_.emplace(url_), owner_);
             }
+            if (owner_ != renewed_owner_) {
+                begin_session(server_.emplace(url_), owner_ = renewed_owner_);
+            }
             is_sent = true;
-            std::for_each(requests.begin(), requests.end(), [this](Request& one) { queue(one); });
-            take_results(requests, server_->run());
+            run_in_pipeline(requests);
         } catch (PostgresError const& error) {
             bool const of_row = is_sent && is_of_one_row(error);
             if (of_row && requests.size() > 1) {
@@ -163,10 +136,67 @@ private:
             if (!of_row) {
                 server_.reset(); // another host may have taken over
             }
-            fail(requests,
-                 {"store '" + name() + "': " + cause_of(error) + ". " + remedy_for(error), of_row},
-                 is_sent && error.state.empty());
+            fail(requests, {line_about(url_, error), of_row}, is_sent && error.state.empty());
         }
+    }
+
+    void run_in_pipeline(Requests requests)
+    {
+        Requests const together = plain_commits_first(requests);
+        Requests const others = requests.subspan(together.size());
+        std::for_each(others.begin(), others.end(), [this](Request& one) { queue(one); });
+        if (!together.empty()) {
+            queue_together(together);
+        }
+        std::vector<Pipeline::Rows> const results = server_->run();
+        take_results(others, results);
+        for (Request& one : together) {
+            one.commit_result = {StoreStatus::conflict, one.write.expect_etag};
+        }
+        for (int row = 0; !together.empty() && row < results.back().count(); ++row) {
+            CommitResult& written = together[results.back().number(0, row) - 1].commit_result;
+            written = {StoreStatus::done, written.etag + 1};
+        }
+    }
+
+    // Those that one statement can write, which costs the server far less than one for each.
+    static Requests plain_commits_first(Requests requests)
+    {
+        constexpr std::size_t fewest = 8;
+        std::set<std::pair<std::string_view, std::string_view>> keys;
+        bool const has_order =
+            requests.size() < fewest ||
+            std::any_of(requests.begin(), requests.end(), [&](Request const& one) {
+                return one.listed || !keys.emplace(one.write.key.type, one.write.key.key).second;
+            });
+        auto const is_plain = [](Request const& one) {
+            return one.committed && !one.write.appends && one.write.bytes.size() < large_value;
+        };
+        return has_order ? Requests()
+                         : Requests(requests.begin(),
+                                    std::partition(requests.begin(), requests.end(), is_plain));
+    }
+
+    void queue_together(Requests commits)
+    {
+        using Array = Pipeline::Array;
+        Array types(Array::text), keys(Array::bytea), bytes(Array::bytea);
+        Array etags, epochs, ids, revisions, times, checksums, reminders;
+        for (Request const& one : commits) {
+            StoreWrite const& write = one.write;
+            types.add(write.key.type);
+            keys.add(write.key.key);
+            etags.add(write.expect_etag);
+            epochs.add(write.epoch);
+            ids.add(write.write_id);
+            revisions.add(write.revision);
+            times.add(static_cast<std::uint64_t>(write.stored_at));
+            checksums.add(write.checksum);
+            bytes.add(write.erase ? Pipeline::Value(nullptr) : write.bytes);
+            reminders.add(static_cast<std::uint64_t>(write.next_reminder));
+        }
+        server_->queue_prepared("replace_all", {types, keys, owner_, etags, epochs, ids, revisions,
+                                                times, checksums, bytes, reminders});
     }
 
     void queue(Request const& request)
@@ -177,8 +207,11 @@ private:
         switch (request.call) {
         case Call::read:
             return server_->queue_prepared("read", {type, key, std::uint64_t{}});
+        case Call::locate:
+            return server_->queue_prepared("read", {type, key, owner_});
         case Call::claim:
-            server_->queue_prepared("claim", {type, key, owner_, request.from, write.epoch});
+            server_->queue_prepared("claim", {type, key, request.to, request.from, write.epoch,
+                                              std::uint64_t{request.spares_living}});
             return server_->queue_prepared("read", {type, key, owner_});
         case Call::load:
             server_->queue_prepared("adopt", {type, key, owner_});
@@ -208,10 +241,15 @@ private:
             LoadResult& loaded = request.load_result;
             switch (request.call) {
             case Call::read:
+            case Call::locate:
                 loaded = {StoreStatus::done, row_in(first)};
                 break;
             case Call::claim:
                 loaded = {status, row_in(*next++)};
+                if (request.spares_living && request.from != 0 &&
+                    loaded.row.owner == request.from) {
+                    loaded = {StoreStatus::elsewhere, {}, process_of(request.from)};
+                }
                 break;
             case Call::load:
                 loaded = {StoreStatus::done, row_in(*next++)};
@@ -233,7 +271,8 @@ private:
     }
 
     std::string const url_;
-    std::uint64_t owner_ = 0;
+    std::uint64_t owner_ = 0; // of the session
+    std::atomic<std::uint64_t> renewed_owner_{0};
     std::optional<Pipeline> server_;
     std::optional<WatchThread> heartbeat_;
 };

@@ -14,7 +14,8 @@ void prepare_statements(Pipeline& server)
         WITH made AS (INSERT INTO janus_grains (type, key, owner) SELECT $1, $2, $3
                       WHERE $4::bigint = 0 AND $5::bigint = 0 ON CONFLICT DO NOTHING RETURNING 1),
         taken AS (UPDATE janus_grains SET owner = $3, epoch = epoch + 1
-                  WHERE type = $1 AND key = $2 AND owner = $4 AND epoch = $5 RETURNING 1)
+                  WHERE type = $1 AND key = $2 AND owner = $4 AND epoch = $5
+                      AND ($6::bigint = 0 OR pg_try_advisory_xact_lock_shared($4)) RETURNING 1)
         SELECT FROM made UNION ALL SELECT FROM taken)");
     server.prepare("list", R"(
         SELECT type, key FROM janus_grains WHERE (type, key) >= ($1, $2) AND bytes IS NOT NULL
@@ -34,8 +35,12 @@ void prepare_statements(Pipeline& server)
         FROM janus_grains WHERE type = $1 AND key = $2)");
     server.prepare("release", R"(
         DELETE FROM janus_grains WHERE type = $1 AND key = $2 AND owner = $3 AND etag = 0)");
-    // The predicate that all safety rests on. The owner is in it because a failover may forget a
-    // claim, and then two processes have the same epoch.
+}
+
+// The predicate that all safety rests on. The owner is in it because a failover may forget a claim,
+// and then two processes have the same epoch.
+void prepare_commits(Pipeline& server)
+{
     auto const guarded = [](std::string const& columns, std::string const& rest) {
         return "WITH written AS (UPDATE janus_grains SET etag = etag + 1, write_id = $6,"
                " revision = $7, stored_at = $8, checksum = $9, next_reminder = $11" +
@@ -52,6 +57,18 @@ void prepare_statements(Pipeline& server)
         INSERT INTO janus_changes SELECT $1, $2, etag, $10 FROM written RETURNING etag)");
     server.prepare("replace", replace.c_str());
     server.prepare("append", append.c_str());
+    server.prepare("replace_all", R"(
+        WITH written AS (
+            UPDATE janus_grains g SET etag = g.etag + 1, write_id = w.id, revision = w.revision,
+                stored_at = w.at, checksum = w.checksum, bytes = w.bytes, next_reminder = w.reminder
+            FROM unnest($1::text[], $2::bytea[], $4::int8[], $5::int8[], $6::int8[], $7::int8[],
+                        $8::int8[], $9::int8[], $10::bytea[], $11::int8[]) WITH ORDINALITY
+                AS w(type, key, etag, epoch, id, revision, at, checksum, bytes, reminder, place)
+            WHERE g.type = w.type AND g.key = w.key AND g.owner = $3 AND g.etag = w.etag
+                AND g.epoch = w.epoch RETURNING g.type, g.key, w.place),
+        dropped AS (DELETE FROM janus_changes c USING written w
+                    WHERE c.type = w.type AND c.key = w.key)
+        SELECT place FROM written)");
 }
 
 } // namespace
@@ -91,6 +108,11 @@ std::uint64_t new_owner(Pipeline& server)
     return server.run()[0].number(0) << process_bits | static_cast<std::uint64_t>(::getpid());
 }
 
+std::uint64_t next_owner(std::uint64_t owner)
+{
+    return owner + (std::uint64_t{1} << process_bits);
+}
+
 std::int64_t process_of(std::uint64_t owner)
 {
     return static_cast<std::int64_t>(owner & ((1U << process_bits) - 1));
@@ -102,9 +124,10 @@ void begin_session(Pipeline& server, std::uint64_t owner)
     // Plans are kept, and the tables may be empty now. The rest frees the grains of a machine that
     // has died within half a minute, not after two hours.
     for (char const* const setting :
-         {"SET enable_seqscan = off", "SET jit = off", "SET tcp_keepalives_idle = 10",
-          "SET tcp_keepalives_interval = 5", "SET tcp_keepalives_count = 3",
-          "SET tcp_user_timeout = 25000"}) {
+         {"SET enable_seqscan = off", "SET enable_hashjoin = off", "SET enable_mergejoin = off",
+          "SET enable_material = off", "SET plan_cache_mode = force_generic_plan", "SET jit = off",
+          "SET tcp_keepalives_idle = 10", "SET tcp_keepalives_interval = 5",
+          "SET tcp_keepalives_count = 3", "SET tcp_user_timeout = 25000"}) {
         server.queue(setting);
     }
     server.queue(R"(
@@ -114,6 +137,7 @@ void begin_session(Pipeline& server, std::uint64_t owner)
                  {owner});
     server.queue("SELECT pg_advisory_lock($1)", {owner});
     prepare_statements(server);
+    prepare_commits(server);
     if (server.run()[0].bytes(0) == "off") {
         throw PostgresError("with synchronous_commit = off it loses acknowledged writes", "F0000");
     }

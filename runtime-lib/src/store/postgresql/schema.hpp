@@ -13,14 +13,17 @@ std::uint64_t create_tables(Pipeline& server);
 inline constexpr std::uint64_t postgresql_format = 1;
 
 std::uint64_t new_owner(Pipeline& server);
+// Of the same process.
+std::uint64_t next_owner(std::uint64_t owner);
 // The operating system's id, on whichever machine.
 std::int64_t process_of(std::uint64_t owner);
 
 // Ends the owner's earlier session, so that nothing it was sent can still land, and prepares:
 //   read, adopt, release   type, key, owner
-//   claim                  the same, former owner, epoch
+//   claim                  the same, former owner, epoch, whether that is spared if it lives
 //   replace, append        type, key, owner, etag, epoch, write id, revision, stored at, checksum,
 //                          bytes, next reminder
+//   replace_all            the same as arrays, but for the owner; gives the places written, from 1
 //   list                   type, key, limit
 //   due                    until, limit
 // `adopt` claims what has no living owner. `read` gives owner, etag, epoch, write id, revision,

@@ -37,11 +37,17 @@ GrainRows::GrainRows(StoreFile& file)
               "UPDATE grains SET etag = etag + 1, write_id = ?5, revision = ?6, stored_at = ?7,"
               " bytes = iif(?12, bytes, ?8), checksum = ?9, next_reminder = ?10"
               " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"),
+      update_plain_(
+          file.connection(),
+          "UPDATE grains SET etag = etag + 1, write_id = ?5, revision = ?6, stored_at = ?7,"
+          " bytes = ?8, checksum = ?9 WHERE type = ?1 AND key = ?2 AND owner = ?4"
+          " AND etag = ?11 AND epoch = ?3 AND next_reminder = ?10 AND NOT EXISTS"
+          " (SELECT 1 FROM pieces WHERE type = ?1 AND key = ?2)"),
       claimant_(file.connection(), "SELECT owner FROM claims WHERE type = ?1 AND key = ?2"),
       claim_(file.connection(), "REPLACE INTO claims (type, key, owner) VALUES (?1, ?2, ?3)"),
       release_(file.connection(), "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3"),
       pieces_(file.connection(),
-              "SELECT bytes FROM pieces WHERE type = ?1 AND key = ?2 ORDER BY etag"),
+              "SELECT rowid FROM pieces WHERE type = ?1 AND key = ?2 ORDER BY etag"),
       add_piece_(file.connection(), "INSERT INTO pieces VALUES (?1, ?2, ?3, ?4)"),
       drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2"),
       list_(file.connection(), "SELECT type, key FROM grains WHERE (type, key) >= (?1, ?2)"
@@ -52,35 +58,34 @@ GrainRows::GrainRows(StoreFile& file)
 
 LoadResult GrainRows::load(StoreKey const& key)
 {
-    StoreRow row = read(key);
-    auto const owner = static_cast<std::int64_t>(row.owner);
-    if (owner == file_.own_number()) {
+    StoreRow row = locate(key);
+    if (row.owner == own_number()) {
         return {StoreStatus::done, std::move(row)};
     }
-    if (owner != 0 && file_.is_alive(owner)) {
-        return {StoreStatus::elsewhere, {}, file_.process_id(owner)};
-    }
-    return take_over(key, std::move(row));
+    return take_over({.key = key, .to = own_number(), .spares_living = true}, std::move(row));
 }
 
 LoadResult GrainRows::claim(StoreClaim const& claim)
 {
-    StoreRow row = read(claim.key);
+    StoreRow row = read_without_pieces(claim.key);
     bool const is_as_read = row.owner == claim.from && row.epoch == claim.epoch;
-    return is_as_read ? take_over(claim.key, std::move(row))
-                      : LoadResult{StoreStatus::conflict, {}};
+    return is_as_read ? take_over(claim, std::move(row)) : LoadResult{StoreStatus::conflict, {}};
 }
 
-LoadResult GrainRows::take_over(StoreKey const& key, StoreRow row)
+LoadResult GrainRows::take_over(StoreClaim const& claim, StoreRow row)
 {
-    row.owner = static_cast<std::uint64_t>(file_.own_number());
+    auto const former = static_cast<std::int64_t>(std::exchange(row.owner, claim.to));
+    if (claim.spares_living && former != 0 && file_.is_alive(former)) {
+        return {StoreStatus::elsewhere, {}, file_.process_id(former)};
+    }
     if (row.etag != 0) {
-        run(bind_key(take_over_, key).bind(3, row.owner).bind(4, ++row.epoch));
+        run(bind_key(take_over_, claim.key).bind(3, row.owner).bind(4, ++row.epoch));
     } else {
         row.epoch = 1;
-        run(bind_key(claim_, key).bind(3, row.owner));
+        run(bind_key(claim_, claim.key).bind(3, row.owner));
     }
-    return {StoreStatus::done, std::move(row)};
+    return {StoreStatus::done,
+            claim.to == own_number() ? with_pieces(claim.key, std::move(row)) : std::move(row)};
 }
 
 ListResult GrainRows::list(StoreKey const& from, std::uint64_t limit)
@@ -93,24 +98,33 @@ ListResult GrainRows::due(std::int64_t until, std::uint64_t limit)
     return keys_of(due_.bind(1, until).bind(2, limit));
 }
 
+bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece)
+{
+    bind_key(statement, write.key).bind(3, write.epoch).bind(4, own_number());
+    statement.bind(5, write.write_id).bind(6, std::uint64_t{write.revision});
+    statement.bind(7, write.stored_at).bind(9, write.checksum).bind(10, write.next_reminder);
+    write.erase ? statement.bind_null(8)
+                : statement.bind_blob(8, is_piece ? std::string_view() : write.bytes);
+    if (write.expect_etag != 0) {
+        statement.bind(11, write.expect_etag);
+    }
+    if (&statement == &update_) {
+        statement.bind(12, std::int64_t{write.appends});
+    }
+    return run(statement);
+}
+
 CommitResult GrainRows::write(StoreWrite const& write)
 {
     bool const first = write.expect_etag == 0;
     bool const is_piece = write.appends || (!write.erase && write.bytes.size() >= large_value);
-    // The row takes the place of the claim.
-    bool written = !first || release(write.key);
-    if (written) {
-        SqliteStatement& statement = bind_key(first ? insert_ : update_, write.key);
-        statement.bind(3, write.epoch).bind(4, file_.own_number()).bind(5, write.write_id);
-        statement.bind(6, std::uint64_t{write.revision}).bind(7, write.stored_at);
-        write.erase ? statement.bind_null(8)
-                    : statement.bind_blob(8, is_piece ? std::string_view() : write.bytes);
-        statement.bind(9, write.checksum).bind(10, write.next_reminder);
-        if (!first) {
-            statement.bind(11, write.expect_etag).bind(12, std::int64_t{write.appends});
-        }
-        written = run(statement);
+    // The usual write touches neither the index of reminders nor the pieces.
+    if (!first && !is_piece && write_row(update_plain_, write, false)) {
+        return {StoreStatus::done, write.expect_etag + 1};
     }
+    // The row takes the place of the claim.
+    bool const written = first ? release(write.key) && write_row(insert_, write, is_piece)
+                               : write_row(update_, write, is_piece);
     if (written && !first && !write.appends) {
         run(bind_key(drop_pieces_, write.key));
     }
@@ -130,6 +144,17 @@ bool GrainRows::release(StoreKey const& key)
 
 StoreRow GrainRows::read(StoreKey const& key)
 {
+    return with_pieces(key, read_without_pieces(key));
+}
+
+StoreRow GrainRows::locate(StoreKey const& key)
+{
+    StoreRow row = read_without_pieces(key);
+    return row.owner == own_number() ? with_pieces(key, std::move(row)) : row;
+}
+
+StoreRow GrainRows::read_without_pieces(StoreKey const& key)
+{
     StoreRow row;
     if (!bind_key(select_, key).step()) {
         row.owner = static_cast<std::uint64_t>(claimant(key));
@@ -147,8 +172,13 @@ StoreRow GrainRows::read(StoreKey const& key)
     row.bytes = select_.bytes(6);
     row.checksum = static_cast<std::uint64_t>(select_.number(7));
     select_.reset();
-    for (bind_key(pieces_, key); pieces_.step();) {
-        row.bytes = row.bytes.empty() ? pieces_.bytes(0) : std::move(row.bytes) + pieces_.bytes(0);
+    return row;
+}
+
+StoreRow GrainRows::with_pieces(StoreKey const& key, StoreRow row)
+{
+    for (bind_key(pieces_, key); row.has_state && pieces_.step();) {
+        file_.connection().read_blob("pieces", "bytes", pieces_.number(0), row.bytes);
     }
     pieces_.reset();
     return row;
@@ -172,8 +202,8 @@ bool GrainRows::run(SqliteStatement& statement)
 void GrainRows::reset() noexcept
 {
     for (SqliteStatement* const statement :
-         {&select_, &take_over_, &insert_, &update_, &claimant_, &claim_, &release_, &pieces_,
-          &add_piece_, &drop_pieces_, &list_, &due_}) {
+         {&select_, &take_over_, &insert_, &update_, &update_plain_, &claimant_, &claim_, &release_,
+          &pieces_, &add_piece_, &drop_pieces_, &list_, &due_}) {
         statement->reset();
     }
 }

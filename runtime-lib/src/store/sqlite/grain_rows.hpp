@@ -18,6 +18,7 @@ public:
     explicit GrainRows(StoreFile& file);
 
     StoreRow read(StoreKey const& key);
+    StoreRow locate(StoreKey const& key);
     LoadResult claim(StoreClaim const& claim);
     ListResult list(StoreKey const& from, std::uint64_t limit);
     ListResult due(std::int64_t until, std::uint64_t limit);
@@ -30,7 +31,12 @@ public:
     void reset() noexcept;
 
 private:
-    LoadResult take_over(StoreKey const& key, StoreRow row);
+    std::uint64_t own_number() const { return static_cast<std::uint64_t>(file_.own_number()); }
+    StoreRow read_without_pieces(StoreKey const& key);
+    StoreRow with_pieces(StoreKey const& key, StoreRow row);
+    LoadResult take_over(StoreClaim const& claim, StoreRow row);
+    // True if it changed a row.
+    bool write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece);
     // 0: nobody.
     std::int64_t claimant(StoreKey const& key);
     // True if it changed a row.
@@ -41,6 +47,7 @@ private:
     SqliteStatement take_over_;
     SqliteStatement insert_;
     SqliteStatement update_;
+    SqliteStatement update_plain_; // of a row without pieces whose next reminder stays
     SqliteStatement claimant_;
     SqliteStatement claim_;
     SqliteStatement release_;

@@ -42,10 +42,17 @@ bool ProcessLock::hold(std::int64_t number)
     return ::fcntl(fd_, F_OFD_SETLK, &lock) == 0;
 }
 
+void ProcessLock::release(std::int64_t number)
+{
+    struct flock lock = byte_lock(number);
+    lock.l_type = F_UNLCK;
+    ::fcntl(fd_, F_OFD_SETLK, &lock);
+}
+
 bool ProcessLock::is_held(std::int64_t number) const
 {
     struct flock lock = byte_lock(number);
-    return ::fcntl(fd_, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+    return ::fcntl(fd_, F_OFD_GETLK, &lock) != 0 || lock.l_type != F_UNLCK;
 }
 
 } // namespace janus::detail

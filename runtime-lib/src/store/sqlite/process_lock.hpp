@@ -18,6 +18,7 @@ public:
 
     // Takes the byte of this number; false if somebody holds it.
     bool hold(std::int64_t number);
+    void release(std::int64_t number);
     bool is_held(std::int64_t number) const;
 
 private:

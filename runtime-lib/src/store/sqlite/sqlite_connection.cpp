@@ -1,8 +1,11 @@
 #include "store/sqlite/sqlite_connection.hpp"
 
 #include <cerrno>
+#include <memory>
 
 #include <sqlite3.h>
+
+#include "seams/threads.hpp"
 
 namespace janus::detail {
 
@@ -84,9 +87,31 @@ std::int64_t SqliteConnection::last_row_id() const
     return sqlite3_last_insert_rowid(handle_);
 }
 
-void SqliteConnection::set_busy_timeout(int milliseconds)
+// SQLite's own handler soon tries only ten times a second, and hardly ever finds the gap between
+// two transactions of a busy process.
+void SqliteConnection::wait_when_busy()
 {
-    sqlite3_busy_timeout(handle_, milliseconds);
+    auto const nap = [](void*, int attempts) {
+        EventCount().sleep_for(0, attempts < 500 ? 100 : 1'000);
+        return attempts < 5'000 ? 1 : 0;
+    };
+    sqlite3_busy_handler(handle_, nap, nullptr);
+}
+
+void SqliteConnection::read_blob(char const* table, char const* column, std::int64_t row_id,
+                                 std::string& to)
+{
+    sqlite3_blob* blob = nullptr;
+    int code = sqlite3_blob_open(handle_, "main", table, column, row_id, 0, &blob);
+    std::unique_ptr<sqlite3_blob, int (*)(sqlite3_blob*)> const opened(blob, &sqlite3_blob_close);
+    if (code == SQLITE_OK) {
+        int const size = sqlite3_blob_bytes(blob);
+        to.resize(to.size() + static_cast<std::size_t>(size));
+        code = sqlite3_blob_read(blob, to.data() + to.size() - size, size, 0);
+    }
+    if (code != SQLITE_OK) {
+        fail(handle_, code);
+    }
 }
 
 SqliteStatement::SqliteStatement(SqliteConnection& connection, char const* sql)

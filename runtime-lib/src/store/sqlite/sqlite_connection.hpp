@@ -44,7 +44,10 @@ public:
     int changes() const;
     bool in_transaction() const;
     std::int64_t last_row_id() const;
-    void set_busy_timeout(int milliseconds);
+    // For about five seconds, while another connection writes.
+    void wait_when_busy();
+    // Appends a large value, without the copy that a statement makes of it.
+    void read_blob(char const* table, char const* column, std::int64_t row_id, std::string& to);
     sqlite3* handle() const { return handle_; }
 
 private:

@@ -89,7 +89,7 @@ void SqliteStore::begin(Requests requests)
     }
     // Who only looks, as a backup does, holds up no writer.
     bool const only_looks = std::all_of(requests.begin(), requests.end(), [](Request const& one) {
-        return one.call == Call::read || one.listed;
+        return one.call == Call::read || one.call == Call::locate || one.listed;
     });
     file_.connection().run(only_looks ? "BEGIN" : "BEGIN IMMEDIATE");
 }
@@ -101,8 +101,12 @@ void SqliteStore::run_one(Request& request)
     case Call::read:
         request.load_result = {StoreStatus::done, rows_.read(write.key)};
         break;
+    case Call::locate:
+        request.load_result = {StoreStatus::done, rows_.locate(write.key)};
+        break;
     case Call::claim:
-        request.load_result = rows_.claim({write.key, request.from, write.epoch});
+        request.load_result =
+            rows_.claim({write.key, request.from, write.epoch, request.to, request.spares_living});
         break;
     case Call::load:
         request.load_result = rows_.load(write.key);

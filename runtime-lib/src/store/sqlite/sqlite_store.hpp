@@ -13,6 +13,9 @@ public:
     ~SqliteStore() override { stop(); }
 
     std::vector<StoredType> types(StoreUser const& user) override;
+    std::uint64_t owner() const override { return static_cast<std::uint64_t>(file_.own_number()); }
+    void renew_owner() override { file_.renew_number(); }
+    std::unique_ptr<MemberTable> open_members() override;
 
 private:
     enum class Stage : std::uint8_t { begin, requests, commit }; // of a transaction

@@ -97,7 +97,7 @@ try : connection_(checked_path(path)), lock_((prepare(path), path + ".processes"
 // Looks before it writes anything: a foreign or newer file stays as it is.
 void StoreFile::prepare(std::string const& path)
 {
-    connection_.set_busy_timeout(5'000);
+    connection_.wait_when_busy();
     std::int64_t const tables = connection_.number("SELECT count(*) FROM sqlite_master");
     std::int64_t const owner = connection_.number("PRAGMA application_id");
     std::int64_t const version = connection_.number("PRAGMA user_version");
@@ -216,6 +216,13 @@ void StoreFile::take_number()
     throw std::system_error(errno, std::generic_category(), "lock");
 }
 
+void StoreFile::renew_number()
+{
+    std::int64_t const next = own_number_ + (std::int64_t{1} << 32);
+    lock_.hold(next);
+    lock_.release(own_number_.exchange(next));
+}
+
 // They are in nobody's way, but would stay if their grains are never used again.
 void StoreFile::forget_claims_of_the_dead()
 try {
@@ -239,7 +246,7 @@ try {
 std::int64_t StoreFile::process_id(std::int64_t number)
 {
     SqliteStatement statement(connection_, "SELECT process_id FROM processes WHERE number = ?");
-    statement.bind(1, number);
+    statement.bind(1, number & 0xFFFF'FFFF);
     return statement.step() ? statement.number(0) : 0;
 }
 

@@ -2,6 +2,7 @@
 // StoreFile: an SQLite file that has been checked to be a store of ours and to be in a state we can
 // use. Opening throws StoreError and then has changed nothing. One thread uses it at a time.
 
+#include <atomic>
 #include <cstdint>
 #include <string>
 
@@ -17,6 +18,8 @@ public:
     SqliteConnection& connection() { return connection_; }
     // This process's number in the store.
     std::int64_t own_number() const { return own_number_; }
+    // Any thread. The low 32 bits stay.
+    void renew_number();
     bool is_alive(std::int64_t number) const { return lock_.is_held(number); }
     // The operating system's id of a process that used the store.
     std::int64_t process_id(std::int64_t number);
@@ -32,7 +35,7 @@ private:
 
     SqliteConnection connection_;
     ProcessLock lock_;
-    std::int64_t own_number_ = 0;
+    std::atomic<std::int64_t> own_number_{0};
 };
 
 } // namespace janus::detail

@@ -97,7 +97,7 @@ std::vector<StoredType> types_in(std::string const& path, StoreFile const& file,
                                  StoreUser const& user)
 {
     SqliteConnection connection(path);
-    connection.set_busy_timeout(5'000);
+    connection.wait_when_busy();
     connection.run("PRAGMA synchronous=NORMAL"); // nothing is lost with it
     connection.run("BEGIN IMMEDIATE");
     std::set<std::string> const others = types_of_others(connection, file, user);

@@ -41,6 +41,7 @@ enum class Persist : std::uint8_t { turn, interval, deactivate, manual, never };
 namespace detail {
 
 class Call;
+class CommitQueue;
 class GrainHost;
 class StateParts;
 enum class Moment : std::uint8_t;
@@ -97,13 +98,14 @@ public:
     GrainActivation& operator=(GrainActivation const&) = delete;
 
     // -- for the turn, see Activation
-    bool wake_up() override;
+    Step wake_up() override;
     bool let_go() override;
     Step before_wait(Wait wait) override;
     bool begin_interleaved() noexcept override;
     void end_interleaved(bool untouched) noexcept override;
+    bool has_unstored_turns() const noexcept override;
     std::exception_ptr failure() const override;
-    void ended(Phase phase) override;
+    void ended(Phase phase, ExitReason const& reason) override;
     EffectBuffer* effects() override;
 
     // -- for its incarnation
@@ -150,14 +152,15 @@ public:
 
 private:
     struct Incarnation;
-    struct Commit;
     struct Alarm;
     // The actors to be told of a change, and how.
     using Listeners = std::vector<std::pair<Address, std::shared_ptr<Call>>>;
 
     static void tell(Listeners& listeners);
-    // False: it waits for a commit.
-    bool settle_message(Moment moment);
+    void settle_message(Moment moment);
+    Step step_beside_commit();
+    void release_effects();
+    bool has_tasks() const;
     Moment moment_in_receive() const;
     Step settle_receive();
     Step settle_other();
@@ -182,7 +185,8 @@ private:
     std::string const& key_;
     Cell& cell_;
     std::unique_ptr<Incarnation> now_;
-    std::unique_ptr<Alarm> alarm_; // when the next reminder wakes the grain
+    std::shared_ptr<CommitQueue> commits_; // while any is open, also after a crash
+    std::unique_ptr<Alarm> alarm_;         // when the next reminder wakes the grain
     AskError refusal_;
     std::shared_ptr<void const> session_;
     std::int64_t session_ends_ = 0; // milliseconds of the runtime's clock

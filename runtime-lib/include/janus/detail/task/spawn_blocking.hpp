@@ -100,12 +100,11 @@ public:
     void await_resume() const;
 
 private:
-    static bool is_ready(Waiter const& waiter) noexcept
-    {
-        return static_cast<BlockingWait const&>(waiter).job_->is_finished();
-    }
+    static bool is_ready(Waiter const& waiter) noexcept;
 
     std::shared_ptr<BlockingJob> job_;
+    mutable bool has_started_ = false;
+    mutable std::exception_ptr failure_; // to start
 };
 
 } // namespace detail

@@ -1,0 +1,69 @@
+#pragma once
+// CommitQueue: the writes of one grain on their way to the store, with the effects that wait for
+// them. One is in flight; those of later turns merge into the next (group commit), so that a busy
+// grain does not wait for the disk after each request. If one fails, so do all behind it. The
+// grain's turn adds, the store's thread finishes and wakes the grain.
+
+#include <atomic>
+#include <memory>
+
+#include <janus/store.hpp>
+
+#include "message/effect_buffer.hpp"
+#include "seams/lock.hpp"
+
+namespace janus::detail {
+
+class CommitQueue : public std::enable_shared_from_this<CommitQueue> {
+public:
+    enum class State : std::uint8_t { stored, open, failed };
+
+    CommitQueue(Cell& cell, Store& store, std::uint64_t etag)
+        : cell_(cell), store_(store), etag_(etag)
+    {}
+
+    // Both take over the effects, and let them out in order when all written so far is stored.
+    void add(StoreWrite write, EffectBuffer& effects);
+    void add(EffectBuffer& effects);
+
+    State state() const noexcept { return state_.load(std::memory_order_acquire); }
+    // No further turn should begin.
+    bool is_full();
+
+    // Of the row, once stored.
+    std::uint64_t etag() const { return etag_; }
+    // Once failed: whether the write may have happened all the same.
+    bool maybe_stored() const { return maybe_stored_; }
+    StoreFault const& fault() const { return fault_; }
+
+private:
+    struct Waiting {
+        StoreWrite write;
+        EffectBuffer effects;
+    };
+
+    void send(StoreWrite write);
+    void committed(CommitResult result);
+    void looked_up(LoadResult const& result);
+    void go_on();
+    void fail();
+    void close();
+
+    Cell& cell_;
+    Store& store_;
+
+    // Of the write in flight.
+    StoreKey key_;
+    std::uint64_t etag_;
+    std::uint64_t write_id_ = 0;
+    bool maybe_stored_ = false;
+    StoreFault fault_;
+
+    Lock lock_;
+    std::atomic<State> state_{State::stored};
+    std::uint32_t turns_ = 0; // since the write in flight
+    EffectBuffer effects_;    // that wait for it
+    std::unique_ptr<Waiting> next_;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,38 @@
+#pragma once
+// ForwardingStore: another store, for one that differs from it in a few calls.
+
+#include <janus/store.hpp>
+
+#include "store/member_table.hpp"
+
+namespace janus::detail {
+
+class ForwardingStore : public Store {
+public:
+    explicit ForwardingStore(std::unique_ptr<Store> store) : store_(std::move(store)) {}
+
+    void read(StoreKey key, Loaded done) override { store_->read(key, done); }
+    void locate(StoreKey key, Loaded done) override { store_->locate(key, done); }
+    void claim(StoreClaim claim, Loaded done) override { store_->claim(claim, done); }
+    void load(StoreKey key, Loaded done) override { store_->load(key, done); }
+    void commit(StoreWrite write, Committed done) override { store_->commit(write, done); }
+    void release(StoreKey key) override { store_->release(key); }
+    void list(StoreKey from, std::size_t limit, Listed done) override
+    {
+        store_->list(from, limit, done);
+    }
+    void due(std::int64_t until, std::size_t limit, Listed done) override
+    {
+        store_->due(until, limit, done);
+    }
+    std::vector<StoredType> types(StoreUser const& user) override { return store_->types(user); }
+    StoreTraits traits() const override { return store_->traits(); }
+    std::uint64_t owner() const override { return store_->owner(); }
+    void renew_owner() override { store_->renew_owner(); }
+    std::unique_ptr<MemberTable> open_members() override { return store_->open_members(); }
+
+protected:
+    std::unique_ptr<Store> const store_;
+};
+
+} // namespace janus::detail
