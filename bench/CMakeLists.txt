@@ -15,3 +15,8 @@ endif()
 target_compile_definitions(bench_compiler PRIVATE JANUSC="$<TARGET_FILE:janus::janusc>")
 target_include_directories(bench_simulator PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")
 add_subdirectory(actors)
+
+# The nodes of cluster.sh.
+add_executable(cluster_node)
+set_target_properties(cluster_node PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+janus_add_sources(cluster_node SOURCES cluster/node.jan)

@@ -27,7 +27,9 @@ run_seeds() { # PROGRAM SEEDS
 command_sim() {
     local preset=clang seeds=1000 arguments=()
     ! choose_build "${1:-}" || shift
-    [[ "${1:-}" == supervision ]] || fail "sim: what? There is: supervision (see ./dev --help)" 2
+    [[ "${1:-}" == supervision || "${1:-}" == cluster ]] ||
+        fail "sim: what? There are: supervision, cluster (see ./dev --help)" 2
+    local target="sim_$1"
     shift
     while (($# > 0)); do
         case "$1" in
@@ -39,9 +41,9 @@ command_sim() {
     done
     [[ "$seeds" =~ ^[1-9][0-9]*$ ]] || fail "sim: --seeds needs a number" 2
     set_up
-    say "building sim_supervision in build/$preset"
-    build "$preset" sim_supervision
-    local program="$root/build/$preset/bin/sim_supervision"
+    say "building $target in build/$preset"
+    build "$preset" "$target"
+    local program="$root/build/$preset/bin/$target"
     if ((${#arguments[@]} > 0)); then
         "$program" "${arguments[@]}"
     else

@@ -21,6 +21,24 @@ int verify(Command const& command);
 int dump(Command const& command);
 int restore(Command const& command);
 
+// `janusc cluster`: through the store, so they work on any machine that may use that.
+int show_status(Command const& command);
+int show_nodes(Command const& command);
+int show_grains(Command const& command);
+int show_host(Command const& command);
+int show_events(Command const& command);
+int diagnose(Command const& command);
+int move_grain(Command const& command);
+int drain_node(Command const& command);
+int evict_node(Command const& command);
+int freeze(Command const& command);
+int unfreeze(Command const& command);
+
+// `janusc cert`. An authority that is in the folder already signs the new certificate.
+int make_certificates(std::string const& cluster, std::string const& folder);
+
+// TYPE KEY...: a word for each part. Without a schema a part is a number if it looks like one.
+StoreKey key_of(Schema const& schema, std::span<std::string const> words);
 // An array of its parts; the bytes in hexadecimal if they are no key.
 json::value json_of_key(Schema const& schema, std::string const& key);
 

@@ -19,7 +19,24 @@ namespace {
 
 using Words = std::span<std::string const>;
 
-// TYPE KEY...: a word for each part. Without a schema a part is a number if it looks like one.
+StoreRow with_state(StoreRow row)
+{
+    return row.has_state
+               ? row
+               : throw Problem("nothing is stored under this type and key; `ls` shows what is");
+}
+
+std::string words_of(json::value const& key)
+{
+    std::string line;
+    for (json::value const& part : key.is_array() ? key.as_array() : json::array(1, key)) {
+        line += '\t' + (part.is_string() ? string_of(part) : text_of(part));
+    }
+    return line.erase(0, 1);
+}
+
+} // namespace
+
 StoreKey key_of(Schema const& schema, Words words)
 {
     json::object const no_types;
@@ -42,24 +59,6 @@ StoreKey key_of(Schema const& schema, Words words)
     }
     return {words[0], field_of_json(1, key, parts)};
 }
-
-StoreRow with_state(StoreRow row)
-{
-    return row.has_state
-               ? row
-               : throw Problem("nothing is stored under this type and key; `ls` shows what is");
-}
-
-std::string words_of(json::value const& key)
-{
-    std::string line;
-    for (json::value const& part : key.is_array() ? key.as_array() : json::array(1, key)) {
-        line += '\t' + (part.is_string() ? string_of(part) : text_of(part));
-    }
-    return line.erase(0, 1);
-}
-
-} // namespace
 
 json::value json_of_key(Schema const& schema, std::string const& key)
 try {

@@ -1,8 +1,9 @@
-// janus-state: what `janusc state` and `janusc schema diff` become, since the transpiler itself
-// knows nothing of the runtime. They have read the options:
+// janus-state: what `janusc state`, `cluster`, `cert` and `janusc schema diff` become, since the
+// transpiler itself knows nothing of the runtime. They have read the options:
 //
 //   janus-state text|json ACTION WORD...      the store is in JANUS_STORE
 //   janus-state text|json diff OLD.json NEW.json
+//   janus-state text cert CLUSTER FOLDER
 
 #include <algorithm>
 #include <cstdlib>
@@ -41,6 +42,7 @@ struct Action {
     std::size_t fewest_words;
     std::size_t most_words;
     int (*run)(Command const&);
+    char const* command = "state";
 };
 
 constexpr Action actions[] = {
@@ -51,6 +53,17 @@ constexpr Action actions[] = {
     {"verify", 0, 0, &verify},
     {"dump > FILE", 0, 0, &dump},
     {"restore FILE", 1, 1, &restore},
+    {"status", 0, 0, &show_status, "cluster"},
+    {"nodes", 0, 0, &show_nodes, "cluster"},
+    {"grains [TYPE]", 0, 1, &show_grains, "cluster"},
+    {"where TYPE KEY...", 1, SIZE_MAX, &show_host, "cluster"},
+    {"events", 0, 0, &show_events, "cluster"},
+    {"doctor", 0, 0, &diagnose, "cluster"},
+    {"move TYPE KEY... NODE", 2, SIZE_MAX, &move_grain, "cluster"},
+    {"drain NODE", 1, 1, &drain_node, "cluster"},
+    {"evict NODE", 1, 1, &evict_node, "cluster"},
+    {"freeze", 0, 0, &freeze, "cluster"},
+    {"unfreeze", 0, 0, &unfreeze, "cluster"},
 };
 
 int run(std::span<std::string const> words)
@@ -58,12 +71,16 @@ int run(std::span<std::string const> words)
     if (words.size() == 4 && words[1] == "diff") {
         return diff(words[2], words[3], words[0] == "json");
     }
+    if (words.size() == 4 && words[1] == "cert") {
+        return make_certificates(words[2], words[3]);
+    }
     for (Action const& action : actions) {
         if (words.size() < 2 || words[1] != action.usage.substr(0, action.usage.find(' '))) {
             continue;
         }
         if (words.size() - 2 < action.fewest_words || words.size() - 2 > action.most_words) {
-            throw Problem("usage: janusc state " + std::string(action.usage));
+            throw Problem(std::string("usage: janusc ") + action.command + ' ' +
+                          std::string(action.usage));
         }
         char const* const where = std::getenv("JANUS_STORE");
         OpenStore store(where != nullptr ? where : "", action.run == &restore);

@@ -60,6 +60,16 @@ OpenStore::OpenStore(std::string const& where, bool may_create)
     std::ranges::sort(schemas_, std::greater(), &StoreRow::stored_at);
 }
 
+detail::TableResult OpenStore::exchange(detail::TableRequest request)
+{
+    if (members_ == nullptr) {
+        members_ = store_->open_members();
+    }
+    auto const found = all_at_once<detail::TableResult>(
+        1, [&](auto, auto done) { members_->exchange(request, done); });
+    return found[0].fault.empty() ? found[0] : throw Problem(found[0].fault);
+}
+
 Schema OpenStore::schema_of(std::string const& type)
 {
     for (StoreRow const& row : schemas_) {

@@ -8,6 +8,7 @@
 #include <janus/store.hpp>
 
 #include "schema.hpp"
+#include "store/member_table.hpp"
 
 namespace janus::tool {
 
@@ -28,12 +29,15 @@ public:
     // Rows that `own` gave, changed.
     void write(Keys keys, std::span<StoreRow const> rows);
 
+    detail::TableResult exchange(detail::TableRequest request);
+
     // The newest one.
     Schema schema_of(std::string const& type);
 
 private:
     std::unique_ptr<Store> store_;
-    std::vector<StoreRow> schemas_; // the newest first
+    std::unique_ptr<detail::MemberTable> members_; // once it is needed
+    std::vector<StoreRow> schemas_;                // the newest first
 };
 
 } // namespace janus::tool

@@ -8,6 +8,11 @@ foreach(store sqlite postgresql)
   add_test(NAME "${JANUS_TEST_PREFIX}crash/${store}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/crash.sh" "$<TARGET_FILE:crash_ledgers>"
             --store ${store} --kills 20)
+  if(NOT JANUS_SANITIZE OR JANUS_TEST_ALL)
+    add_test(NAME "${JANUS_TEST_PREFIX}crash/three nodes on ${store}"
+      COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/crash.sh" "$<TARGET_FILE:crash_ledgers>"
+              --store ${store} --nodes 3 --kills 4 --freeze 5)
+  endif()
 endforeach()
 add_test(NAME "${JANUS_TEST_PREFIX}crash/bad histories are found"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/linearizable_test.sh")

@@ -2,40 +2,51 @@
 # crash.sh LEDGERS [--store sqlite|postgresql|FILE|URL] [--kills N]: kills the program under load
 # again and again, and checks that all it acknowledged is there, once and in order. `sqlite` and
 # `postgresql` are temporary stores; such a server is killed too, with every tenth program.
+# With --nodes N it runs as a cluster, see cluster_faults.sh; --freeze SECONDS is for that.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
-program=$1
+arguments=("$@")
+program=$(realpath "$1")
 shift
 store=sqlite
 kills=20
+nodes=1
+freeze=30
 while (($# > 0)); do
     case "$1" in
     --store) store="${2:-}" ;;
+    --nodes) nodes="${2:-}" ;;
+    --freeze) freeze="${2:-}" ;;
     --kills) kills="${2:-}" ;;
     *) echo "crash: unknown option '$1'" >&2 && exit 2 ;;
     esac
     shift 2 || break
 done
-[[ "$kills" =~ ^[1-9][0-9]*$ ]] || { echo "crash: --kills needs a number" >&2 && exit 2; }
+for count in kills nodes freeze; do
+    [[ "${!count}" =~ ^[1-9][0-9]*$ ]] || { echo "crash: --$count needs a number" >&2 && exit 2; }
+done
+# A network of its own, where that is allowed and the store needs none, can be cut.
+if [[ $nodes != 1 && $store != *://* && -z ${own_network:-} ]] &&
+    unshare -n ip link set lo up 2>/dev/null; then
+    own_network=yes exec unshare -n bash "$0" "${arguments[@]}"
+fi
 
 work=$(mktemp -d)
 server() { bash "$here/../harness/postgresql.sh" "$1" "$work"; }
-trap '[[ ! -d "$work/data" ]] || server kill; rm -rf "$work"' EXIT
+source "$here/../harness/nodes.sh"
+trap 'kill_nodes; [[ ! -d "$work/data" ]] || server kill; rm -rf "$work"' EXIT
 case "$store" in
 sqlite) store=$work/store.db ;;
 postgresql)
     server start
     store="postgresql:///postgres?user=janus&host=$work"
     ;;
+*://*) ;;
+*) store=$(realpath "$store") ;;
 esac
+cd "$work"
 mkfifo "$work/lines"
-
-give_up() {
-    echo "FAILED after $run kills: $1"
-    tail -20 "$work/errors"
-    exit 1
-}
 
 # It is killed when it has printed so many bytes; one in eight while it starts.
 run_and_kill() {
@@ -58,7 +69,9 @@ run_and_kill() {
     wait $victim || status=$?
     # 2: the server was away just when it started.
     ((status == 137 || (status == 2 && run % 10 == 5))) || give_up "exit code $status"
-} 2>>"$work/errors"
+} 2>>errors.log
+
+((nodes == 1)) || source "$here/cluster_faults.sh"
 
 # New grains now and then: else they would only be large, and slow to wake.
 acknowledged=0
@@ -66,6 +79,7 @@ for ((run = 1; run <= kills; ++run)); do
     name="${work##*/} $(((run - 1) / 50))"
     run_and_kill
     if ((run % 50 == 0 || run == kills)); then
+        for node in "${!process[@]}"; do end_node "$node" TERM; done
         "$program" --store "$store" dump "$name" >>"$work/history" || give_up "no dump"
         verdict=$(awk -f "$here/linearizable.awk" "$work/history") || give_up "$verdict"
         acknowledged=$((acknowledged + verdict))
@@ -74,3 +88,4 @@ for ((run = 1; run <= kills; ++run)); do
 done
 ((acknowledged > 0)) || give_up "nothing was acknowledged"
 echo "$kills kills, $acknowledged acknowledged writes: none lost, doubled or out of order"
+((nodes == 1)) || echo "on $nodes nodes, with $drains drains, $freezes freezes and $cuts cuts"

@@ -118,12 +118,16 @@ wire: values seams codec memory scheduler message actor
 peer: values codec seams message actor wire
 store: values seams codec
 grain: values codec seams memory scheduler message actor task store
+transport: seams
+membership: values codec seams message store peer
+placement: values message actor grain peer membership
 supervision: values seams message actor grain
 files: values seams scheduler message actor task
 net: values json seams scheduler message actor task
-sim: values seams message actor store grain peer node
-node: values seams observe scheduler message actor grain supervision peer
-program: values seams observe scheduler message actor store grain sim node'
+sim: values seams message actor store grain peer membership placement node
+node: values seams observe scheduler message actor grain supervision peer transport
+node: membership placement
+program: values seams observe scheduler message actor store grain transport sim node'
 
 # Where a public header belongs that lies in no folder of its layer, as those below `detail` do.
 public_headers='
@@ -192,7 +196,7 @@ check_runtime_layers() {
             count = split(layers, lines, "\n")
             for (i = 1; i <= count; ++i) {
                 split(lines[i], parts, ":")
-                allowed[parts[1]] = " " parts[1] parts[2] " "
+                allowed[parts[1]] = allowed[parts[1]] " " parts[1] parts[2] " "
             }
             count = split(headers, lines, "\n")
             for (i = 1; i <= count; ++i) {

@@ -1,6 +1,7 @@
 #include "driver/command_line.hpp"
 
 #include "driver/building/warning_flags.hpp"
+#include "driver/tool_options.hpp"
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -191,65 +192,6 @@ void add_cache(CLI::App& app, CommandLine& line)
         ->check(CLI::IsMember({"show", "clear", "precompile"}))
         ->type_name("");
     add_cache_size(*command, line);
-}
-
-CLI::App& add_tool(CLI::App& app, std::string const& name, std::string const& help,
-                   std::vector<std::string> const& actions, CommandLine& line, OptionWords& words)
-{
-    CLI::App& command = *app.add_subcommand(name, help);
-    command.add_option("ACTION", line.action)
-        ->required()
-        ->check(CLI::IsMember(actions))
-        ->type_name("");
-    // As an option of their own, words such as [1,2] would be taken apart.
-    command.allow_extras();
-    command.add_flag_callback(
-        "--json", [&words] { words.diagnostics = "json"; }, "Print a line of JSON for each result");
-    command.parse_complete_callback([&line, &command] {
-        bool is_literal = false;
-        for (std::string const& word : command.remaining()) {
-            if (!is_literal && word.starts_with("--") && word != "--")
-                throw CLI::ExtrasError({word});
-            if (word != "--" || std::exchange(is_literal, true))
-                line.operands.push_back(word);
-        }
-    });
-    return command;
-}
-
-void add_state(CLI::App& app, CommandLine& line, OptionWords& words)
-{
-    CLI::App& command =
-        add_tool(app, "state", "Look at or change what grains have stored",
-                 {"ls", "get", "set", "rm", "verify", "dump", "restore"}, line, words);
-    command.callback([&line] { line.command = Command::state; });
-    command.add_option("--store", line.store, "A file or postgresql://... (default: JANUS_STORE)")
-        ->type_name("WHERE");
-    command.footer(
-        "  ls [TYPE]                   the types, or the keys of one\n"
-        "  get TYPE KEY...             a state\n"
-        "  set TYPE KEY... FIELD JSON  changes one field, unless a program has the grain\n"
-        "  rm TYPE KEY...              erases a state, likewise\n"
-        "  verify                      reads all states and compares their checksums\n"
-        "  dump > FILE                 a backup, also while programs run\n"
-        "  restore FILE                adds the states that the store lacks\n\n"
-        "Exit codes: 0 fine, 1 some states are damaged, 2 it could not be done.");
-}
-
-void add_schema(CLI::App& app, CommandLine& line, OptionWords& words)
-{
-    CLI::App& command =
-        add_tool(app, "schema", "What grains store, and what a new version would lose",
-                 {"show", "diff"}, line, words);
-    command.callback([&line] { line.command = Command::schema; });
-    command.add_option("--module-root", line.options.load.module_root, "As for compile")
-        ->type_name("DIR");
-    command.add_option("-I", line.options.load.include_folders, "As for compile")
-        ->allow_extra_args(false)
-        ->type_name("DIR");
-    command.footer("  show FILE...   the schemas of a program, as JSON\n"
-                   "  diff OLD NEW   each is a Janus file, with its imports, or such JSON\n\n"
-                   "Exit codes: 0 fine, 1 data would be lost, 2 it could not be done.");
 }
 
 void add_run(CLI::App& app, CommandLine& line, OptionWords& words)
@@ -446,8 +388,7 @@ std::variant<CommandLine, Finished> parse_command_line(std::vector<std::string> 
     add_explain(app, line);
     add_dump(app, line, words);
     add_cache(app, line);
-    add_state(app, line, words);
-    add_schema(app, line, words);
+    add_tools(app, line, words.diagnostics);
 
     if (auto const finished = missing_command(app, arguments))
         return *finished;

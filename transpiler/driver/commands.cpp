@@ -6,6 +6,7 @@
 #include "driver/building/output_file.hpp"
 #include "driver/building/side_by_side.hpp"
 #include "driver/disk.hpp"
+#include "semantics/declare/actor_annotations.hpp"
 #include "semantics/program/dump.hpp"
 #include "syntax/dump/dump.hpp"
 
@@ -36,7 +37,19 @@ int report(Result const& result, bool json)
 
 int check_command(CommandLine const& line)
 {
-    return report(*compile(Disk{}, line.options), line.json);
+    auto const result = compile(Disk{}, line.options);
+    int const code = report(*result, line.json);
+    if (code != 0 || line.json || !result->program)
+        return code;
+    for (semantics::Actor const& actor : result->program->actors) {
+        std::string offers;
+        for (std::string_view const capability : actor.options.capabilities)
+            if (actor.grain && !semantics::is_software_capability(capability))
+                offers.append(offers.empty() ? "" : ",").append(capability);
+        if (!offers.empty())
+            std::cout << actor.name << " needs a node with --offers " << offers << '\n';
+    }
+    return 0;
 }
 
 int fail(std::string const& problem)

@@ -13,6 +13,7 @@
 #include <janus/list.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
+#include <janus/task.hpp>
 #include <janus/values/time_values.hpp>
 
 namespace janus {
@@ -54,10 +55,16 @@ private:
     std::uint8_t before_ = 0; // whether others wait for the cell
 };
 
+namespace detail {
+Task<Option<String>> node_of(Address actor);
+Task<Result<void, Error>> migrate(Address grain, String node);
+} // namespace detail
+
 namespace cluster {
 
 // Until no message is queued, no handler is running or suspended, no commit is in flight and no
-// restart is pending. `main`, `after` clauses, timers, reminders and tasks are not waited for.
+// restart is pending. `main`, `after` clauses, timers, reminders and tasks are not waited for,
+// nor is what other nodes do with the messages that they have got.
 inline Idling idle(std::source_location where = std::source_location::current())
 {
     return Idling(where);
@@ -72,14 +79,21 @@ inline Running run()
 // The names of the nodes a program runs on. Without options for a cluster it is one node, `local`.
 List<String> nodes();
 
-// Moves the grain to that node, where it keeps its key and its state. It stays if it is there.
-// Fails with `unknown_node` if `nodes` does not list the name.
-template <class M> Result<void, Error> migrate(ActorRef<M> const&, String const& node)
+String here();
+
+// The node of an actor, or the one that a grain's messages go to; it does not wake the grain.
+// Nothing if that node is gone, or cannot be found out within five seconds.
+template <class M> Task<Option<String>> node_of(ActorRef<M> const& actor)
 {
-    if (!nodes().contains(node)) {
-        return Error("unknown_node");
-    }
-    return Unit{};
+    return detail::node_of(actor.address());
+}
+
+// Moves the grain to that node, where it keeps its key and its state. It stays if it is there.
+// Fails with `unknown_node`, `not_capable`, `cannot_move` (no grain, or one whose state is not all
+// stored) or `busy`, and is usable in every case. A grain that moves itself does so after its turn.
+template <class M> Task<Result<void, Error>> migrate(ActorRef<M> const& grain, String const& node)
+{
+    return detail::migrate(grain.address(), node);
 }
 
 // The supervisors with their children, then all other actors, each with its state, one a line.

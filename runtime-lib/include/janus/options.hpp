@@ -1,7 +1,8 @@
 #pragma once
-// Options: what every Janus program takes on its command line and in its environment
-// (`--workers 2`, `JANUS_WORKERS=2`; the command line wins). The runtime reads options up to the
-// first positional argument or `--`; the rest is the program's own. Used before any thread starts.
+// Options: what every Janus program takes on its command line and in its environment and in
+// janus.toml (`--workers 2`, `JANUS_WORKERS=2`, `workers = 2`; the first wins). The runtime reads
+// options up to the first positional argument or `--`; the rest is the program's own. Used before
+// any thread starts.
 
 #include <string>
 
@@ -12,6 +13,31 @@
 
 namespace janus {
 
+// See docs/cluster.md.
+struct ClusterOptions {
+    // Empty: the node is alone, and the rest says nothing.
+    std::string name;
+    // Empty: the host's name and a number.
+    std::string node;
+    std::string zone;
+    // `host:port`. Empty: 127.0.0.1:0 with a file as store, else [::]:7470.
+    std::string listen;
+    std::string advertise;
+    // Of /livez, /readyz and /metrics; empty is off.
+    std::string admin;
+    // A folder with ca.pem, node.pem and node.key.
+    std::string tls;
+    // Do without, although other machines can connect.
+    bool insecure = false;
+    // Host grains, and do not run `main`.
+    bool serve = false;
+    // For `@requires`, besides what the node finds by itself.
+    List<String> offers;
+    Duration drain = seconds(25);
+    Duration drain_delay;
+    Duration store_patience = seconds(120);
+};
+
 struct Options {
     // The program's name in messages and in the default store's path.
     std::string program = "janus";
@@ -20,12 +46,14 @@ struct Options {
     // A path, "memory", or empty: `$XDG_STATE_HOME/janus/<program>/store.db`.
     std::string store;
     LogLevel log_level = LogLevel::info;
+    bool logs_json = false;
     // After this time a worker that makes no progress is replaced.
     Duration stuck_after = seconds(30);
     // How long each actor may take to stop.
     Duration shutdown = seconds(5);
     // Count what each actor does; `ActorSystem::tree` shows it.
     bool observe = false;
+    ClusterOptions cluster;
     // The words after the options: `janus::args()`.
     List<String> arguments;
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 
@@ -50,7 +51,11 @@ public:
         commit_refused,
         // Not legal: planted by tests, to see that a simulation finds such bugs.
         bug_answers_twice,
-        bug_forgets_monitor
+        bug_forgets_monitor,
+        bug_serves_alone,
+        bug_answers_without_lease,
+        bug_takes_from_living,
+        bug_leaves_early
     };
 
     virtual ~Faults() = default;
@@ -63,6 +68,12 @@ class Output; // print.hpp
 class Tracer; // tracing.hpp
 
 class Store; // store.hpp
+
+// Why a node cannot be part of its cluster: one line with the cause, and one with the remedy.
+class ClusterError : public std::runtime_error {
+public:
+    using std::runtime_error::runtime_error;
+};
 
 // Where grains are kept.
 class Stores {
@@ -108,7 +119,7 @@ struct Seams {
     Output* output = nullptr;
     detail::FileSystem* files = nullptr;
     Stores* stores = nullptr;
-    detail::Net* net = nullptr; // to other nodes; without one it stays alone
+    detail::Net* net = nullptr; // to other nodes
 };
 
 } // namespace janus

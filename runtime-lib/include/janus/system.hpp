@@ -28,6 +28,7 @@ class Node;
 
 class ActorSystem {
 public:
+    // With `options.cluster` it waits until it is a member; throws ClusterError and StoreError.
     explicit ActorSystem(Options options = {}, Seams seams = {});
     ~ActorSystem();
     ActorSystem(ActorSystem const&) = delete;
@@ -72,7 +73,7 @@ public:
     // SIGUSR1 prints the tree, and an exhausted stack is reported before the process dies of it.
     void end_on_signals();
     // Stops every actor, the youngest first; each has the time of `--shutdown` for what is queued
-    // and for its on_stop. Idempotent.
+    // and for its on_stop. In a cluster its grains move away first. Idempotent.
     void stop();
     // All there is: supervisors with their children, then other actors, each with its state, one a
     // line. `print_tree` writes that to standard error.

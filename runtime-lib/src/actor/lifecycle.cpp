@@ -130,17 +130,6 @@ void destroy_incarnation(Cell& cell, AskError const* owed) noexcept
     now.drop_reason = outer;
 }
 
-void tell_watchers(Cell& cell, ExitReason const& reason)
-{
-    Extras& extras = *cell.extras;
-    for (auto const& [number, watcher] : std::exchange(extras.monitors, {})) {
-        post_signal_about(watcher, Signal::Kind::down, address_of(cell), number, reason);
-    }
-    for (Address const linked : std::exchange(extras.links, {})) {
-        post_signal_about(linked, Signal::Kind::exit, address_of(cell), 0, reason);
-    }
-}
-
 // The next incarnation knows nothing of them.
 void give_up_watching(Cell& cell)
 {
@@ -169,10 +158,6 @@ void drain(Cell& cell) noexcept
     release_waiting(cell);
 }
 
-} // namespace
-
-namespace {
-
 Cell& reset_cell(Cell& cell, Phase phase)
 {
     set_phase(cell, phase);
@@ -186,6 +171,17 @@ Cell& reset_cell(Cell& cell, Phase phase)
 }
 
 } // namespace
+
+void tell_watchers(Cell& cell, ExitReason const& reason)
+{
+    Extras& extras = *cell.extras;
+    for (auto const& [number, watcher] : std::exchange(extras.monitors, {})) {
+        post_signal_about(watcher, Signal::Kind::down, address_of(cell), number, reason);
+    }
+    for (Address const linked : std::exchange(extras.links, {})) {
+        post_signal_about(linked, Signal::Kind::exit, address_of(cell), 0, reason);
+    }
+}
 
 Cell& open_cell(Runtime& runtime)
 {

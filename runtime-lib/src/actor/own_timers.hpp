@@ -3,6 +3,7 @@
 // them: after a crash, a restart or a grain's sleep none arrives any more, also if it waits in the
 // mailbox already. Only in the actor's own turn.
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <utility>
@@ -32,6 +33,11 @@ public:
             next_sweep_ = timers_.size() * 2 < 8 ? 8 : timers_.size() * 2;
         }
         timers_.push_back(std::move(timer));
+    }
+    bool are_over() const noexcept
+    {
+        return std::all_of(timers_.begin(), timers_.end(),
+                           [](auto const& one) { return one->is_over(); });
     }
     void cancel() noexcept
     {

@@ -56,6 +56,7 @@ private:
     StoreKey key_;
     std::uint64_t etag_;
     std::uint64_t write_id_ = 0;
+    std::int64_t sent_ = 0; // when, if there are metrics
     bool maybe_stored_ = false;
     StoreFault fault_;
 

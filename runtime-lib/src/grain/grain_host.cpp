@@ -25,17 +25,24 @@ constinit std::atomic<GrainTypeMark const*> last_mark{nullptr};
 class WakeUp final : public Call {
 public:
     void run(Cell& cell) override { activation_of(cell).request_activation(); }
-    GrainOrder order() const noexcept override { return GrainOrder::wake; }
 };
 
 class GoToSleep final : public Call {
 public:
     explicit GoToSleep(DeactivationReason reason) : reason_(reason) {}
     void run(Cell& cell) override { activation_of(cell).request_sleep(reason_); }
-    GrainOrder order() const noexcept override { return GrainOrder::sleep; }
 
 private:
     DeactivationReason const reason_;
+};
+
+class TakeNote final : public Call {
+public:
+    explicit TakeNote(GrainNote note) : note_(std::move(note)) {}
+    void run(Cell& cell) override { activation_of(cell).route()->take(note_); }
+
+private:
+    GrainNote const note_;
 };
 
 class Sweep final : public Call {
@@ -118,17 +125,12 @@ GrainHost::Name& GrainHost::name_of(Shard& shard, std::uint32_t generation) cons
     return shard.names[(generation & ~grain_generation) / shards_.size()];
 }
 
-Address GrainHost::find(GrainType const& type, std::string key)
-{
-    return find(type, std::move(key), false);
-}
-
-Address GrainHost::find(std::string_view type, std::string key, Protocols const& protocols,
-                        bool here)
+Address GrainHost::find(std::string_view type, std::string key, Protocols const& protocols)
 {
     for (GrainType const* const known : program_grain_types()) {
-        if (known->name == type && takes_all(protocols_of(*known->kind), protocols)) {
-            return find(*known, std::move(key), here);
+        if (known->name == type && takes_all(protocols_of(*known->kind), protocols) &&
+            !known->key_text(key).empty()) {
+            return find(*known, std::move(key));
         }
     }
     return {};
@@ -142,16 +144,12 @@ GrainName GrainHost::name_of(std::uint32_t generation)
     return {name.type->name, name.key};
 }
 
-void GrainHost::tell(Address grain, GrainOrder order)
+void GrainHost::tell(Address grain, GrainNote note)
 {
-    if (order == GrainOrder::wake) {
-        wake_grain_up(grain);
-    } else if (order == GrainOrder::sleep) {
-        put_grain_to_sleep(grain);
-    }
+    post_call(grain, std::make_shared<TakeNote>(std::move(note)));
 }
 
-Address GrainHost::find(GrainType const& type, std::string key, bool here)
+Address GrainHost::find(GrainType const& type, std::string key)
 {
     Identity const identity{type.name, key};
     std::size_t const place = Hash()(identity) % shards_.size();
@@ -159,13 +157,13 @@ Address GrainHost::find(GrainType const& type, std::string key, bool here)
     LockGuard const guard(shard.lock);
     auto const known = shard.known.find(identity);
     if (known != shard.known.end()) {
-        return address_of_name(**known, here);
+        return address_of_name(**known);
     }
     auto const generation = static_cast<std::uint32_t>(shard.names.size() * shards_.size() + place);
     Name& name = shard.names.emplace_back(
         Name{&type, std::move(key), generation | grain_generation, 0, nullptr});
     shard.known.insert(&name);
-    return address_of_name(name, here);
+    return address_of_name(name);
 }
 
 Address GrainHost::find(std::uint32_t generation, bool for_message)
@@ -179,14 +177,8 @@ Address GrainHost::find(std::uint32_t generation, bool for_message)
 }
 
 // Under the lock of its shard. Gives the grain a cell if it has none.
-Address GrainHost::address_of_name(Name& name, bool here)
+Address GrainHost::address_of_name(Name& name)
 {
-    if (!name.activation && !here && placement_ != nullptr) {
-        if (Cell* const node = placement_->node_of({name.type->name, name.key})) {
-            name.number = name.number == 0 ? runtime_.new_number() : name.number;
-            return Address{node, name.generation, name.number};
-        }
-    }
     if (!name.activation) {
         Cell& made = cell_of_kind(open_cell(runtime_), *name.type->kind);
         made.owner.store(Owner::grain, std::memory_order_relaxed);
@@ -263,31 +255,34 @@ void GrainHost::release(StoreKey key)
     }
 }
 
-void GrainHost::sweep(std::int64_t elapsed_milliseconds)
+void GrainHost::for_each_cell(std::function<void(Cell&)> const& visit)
 {
-    auto const sweep = std::make_shared<Sweep>(elapsed_milliseconds);
     for (Shard& shard : shards_) {
         LockGuard const guard(shard.lock);
         for (Name const& name : shard.names) {
             if (name.activation) {
-                post_call(address_of(name.activation->cell()), sweep);
+                visit(name.activation->cell());
             }
         }
     }
+}
+
+void GrainHost::wake_all()
+{
+    for_each_cell(&wake);
+}
+
+void GrainHost::sweep(std::int64_t elapsed_milliseconds)
+{
+    auto const sweep = std::make_shared<Sweep>(elapsed_milliseconds);
+    for_each_cell([&](Cell& cell) { post_call(address_of(cell), sweep); });
 }
 
 void GrainHost::stop()
 {
     stopping_.store(true, std::memory_order_seq_cst);
     auto const sleep = std::make_shared<GoToSleep>(DeactivationReason::shutdown);
-    for (Shard& shard : shards_) {
-        LockGuard const guard(shard.lock);
-        for (Name const& name : shard.names) {
-            if (name.activation) {
-                post_call(address_of(name.activation->cell()), sleep);
-            }
-        }
-    }
+    for_each_cell([&](Cell& cell) { post_call(address_of(cell), sleep); });
     runtime_.block_until([this] { return awake_.load(std::memory_order_acquire) == 0; },
                          runtime_.elapsed_milliseconds() + runtime_.shutdown_milliseconds());
 }
@@ -325,6 +320,9 @@ void wake_grain_up(Address grain)
 
 void put_grain_to_sleep(Address grain)
 {
+    if (grain.is_grain() && grain.cell->runtime->nodes != nullptr) {
+        return post_call(grain, std::make_shared<TakeNote>(GrainNote{GrainNote::sleep}));
+    }
     post_call(grain, std::make_shared<GoToSleep>(DeactivationReason::requested));
 }
 

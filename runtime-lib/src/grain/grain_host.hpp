@@ -19,6 +19,7 @@
 #include <janus/detail/message/address.hpp>
 #include <janus/store.hpp>
 
+#include "grain/grain_route.hpp"
 #include "grain/store_trouble.hpp"
 #include "message/grain_directory.hpp"
 #include "seams/lock.hpp"
@@ -37,12 +38,11 @@ public:
     Address find(GrainType const& type, std::string key);
     // By what its references know of it; see `present_address`.
     Address find(std::uint32_t generation, bool for_message) override;
-    Address find(std::string_view type, std::string key, Protocols const& protocols,
-                 bool here) override;
+    Address find(std::string_view type, std::string key, Protocols const& protocols) override;
     GrainName name_of(std::uint32_t generation) override;
-    void tell(Address grain, GrainOrder order) override;
-    // Where there are several nodes; before anybody looks for a grain.
-    void place_by(GrainPlacement& placement) noexcept { placement_ = &placement; }
+    void tell(Address grain, GrainNote note) override;
+    // Each cell looks again where its grain lives.
+    void wake_all();
     // In the turn of a sleeping grain: false if somebody has just sent it something.
     bool let_go(Cell& cell);
     // Throws StoreError.
@@ -67,6 +67,9 @@ public:
     void fell_asleep() noexcept;
 
     Runtime& runtime() { return runtime_; }
+
+    // Set before anybody looks for a grain. Null: all live here.
+    GrainRoutes* routes = nullptr;
 
 private:
     struct Name {
@@ -98,13 +101,12 @@ private:
         boost::unordered_flat_set<Name*, Hash, Equal> known;
     };
 
-    Address find(GrainType const& type, std::string key, bool here);
-    Address address_of_name(Name& name, bool here = false);
+    void for_each_cell(std::function<void(Cell&)> const& visit);
+    Address address_of_name(Name& name);
     Name& name_of(Shard& shard, std::uint32_t generation) const;
     Shard& shard_of(std::uint32_t generation) { return shards_[generation % shards_.size()]; }
 
     Runtime& runtime_;
-    GrainPlacement* placement_ = nullptr; // null: all live here
     Stores* const stores_;
     std::string const where_;
     std::string const program_;

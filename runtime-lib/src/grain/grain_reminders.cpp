@@ -75,6 +75,7 @@ bool GrainActivation::ring()
             continue;
         }
         rings = true;
+        cell_.runtime->metrics.observe("reminder_delay_seconds", (now - due) * 1'000'000);
         now_->reminders_changed = true;
         auto handler = [this, what = name, at = Timestamp::from_milliseconds(due)](
                            Pid, ExitReason const&) { return now_->grain->on_reminder(what, at); };

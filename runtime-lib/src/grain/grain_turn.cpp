@@ -7,6 +7,7 @@
 #include <janus/mailbox.hpp>
 
 #include "actor/extras.hpp"
+#include "actor/failure.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/turn.hpp"
 #include "grain/grain_host.hpp"
@@ -18,6 +19,9 @@ namespace janus::detail {
 GrainActivation::Step GrainActivation::before_wait(Wait wait)
 {
     try {
+        if (!may_answer()) {
+            return Step::wait;
+        }
         switch (wait) {
         case Wait::message:
             return settle_receive();
@@ -32,6 +36,22 @@ GrainActivation::Step GrainActivation::before_wait(Wait wait)
         now_->failure = std::current_exception();
         return Step::failed;
     }
+}
+
+// In a cluster a node that may have been replaced must be silent. Throws once it knows that it was.
+bool GrainActivation::may_answer()
+{
+    GrainRoute::Permit const permit = route_ ? route_->permit() : GrainRoute::Permit::held;
+    if (permit == GrainRoute::Permit::lost) {
+        refusal_ = AskError{AskError::NodeLost{}};
+        now_->effects.drop(refusal_);
+        throw ReportedError(refusal_);
+    }
+    bool const is_held_up = permit == GrainRoute::Permit::lapsed;
+    if (!std::exchange(now_->is_held_up, is_held_up) && is_held_up) {
+        cell_.runtime->metrics.count("held_turns_total");
+    }
+    return !is_held_up;
 }
 
 std::exception_ptr GrainActivation::failure() const
@@ -183,6 +203,11 @@ GrainActivation::Step GrainActivation::settle_receive()
 {
     Moment const moment = moment_in_receive();
     settle_message(moment);
+    if (route_ && moment == Moment::at_rest && cell_.extras->postponed.empty() &&
+        cell_.phase.load(std::memory_order_relaxed) == Phase::running && route_->must_leave()) {
+        now_->reason = DeactivationReason::migrating;
+        return commit_is_open() ? Step::wait : Step::sleep;
+    }
     if (commit_is_open()) {
         if (moment != Moment::at_rest || type_.persist != Persist::turn) {
             return Step::wait;

@@ -65,6 +65,7 @@ struct GrainActivation::Incarnation final : Pooled, LiveState {
     bool save_wanted = false;
     bool untouched = false; // the message being handled changes nothing
     bool erase_wanted = false;
+    bool is_held_up = false; // for want of a lease
     bool sleep_wanted = false;
     DeactivationReason reason = DeactivationReason::requested;
     bool took_message = false;

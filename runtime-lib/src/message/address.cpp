@@ -13,9 +13,7 @@ bool is_alive(Address address) noexcept
     }
     if (address.cell->generation.load(std::memory_order_acquire) != address.generation) {
         // Whether an actor on another node has ended, only that node knows.
-        return address.is_grain() ||
-               (is_elsewhere(address) &&
-                address.cell->phase.load(std::memory_order_relaxed) <= Phase::running);
+        return address.is_grain() || (is_elsewhere(address) && !is_node_lost(address));
     }
     return (address.cell->inbox.load(std::memory_order_acquire) & closed) == 0;
 }

@@ -4,6 +4,7 @@
 
 #include "message/actor_life.hpp"
 #include "message/inbox_level.hpp"
+#include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
 
@@ -12,6 +13,9 @@ namespace janus::detail {
 bool has_capacity(Address address) noexcept
 {
     Cell const& cell = *address.cell;
+    if (is_elsewhere(address)) [[unlikely]] {
+        return cell.runtime->nodes->has_room(address, false);
+    }
     std::uintptr_t const word = cell.inbox.load(std::memory_order_seq_cst);
     return cell.generation.load(std::memory_order_relaxed) != address.generation ||
            (word & closed) != 0 ||

@@ -46,7 +46,11 @@ String cycle_text(AnswerSlot const& request, Address to)
 {
     std::string text = actor_text(*to.cell);
     for (AnswerSlot const* link = &request; link != nullptr; link = link->parent) {
-        text.insert(0, actor_text(*link->waiter) + " -> ");
+        if (link->waiter != nullptr) {
+            text.insert(0, actor_text(*link->waiter) + " -> ");
+        } else if (!link->operations->is_request) {
+            text.insert(0, "an actor on another node -> ");
+        }
         if (was_made_by(*link, to)) {
             break;
         }

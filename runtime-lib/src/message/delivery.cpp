@@ -112,26 +112,34 @@ Delivery deliver_there(Address to, Envelope* envelope, Limit limit) noexcept
     return push(*to.cell, envelope, limit);
 }
 
-Delivery send_to_peer(Address to, Envelope* envelope) noexcept
+Delivery send_to_peer(Address to, Envelope* envelope, Limit limit) noexcept
 {
+    bool const has_room = to.cell->runtime->nodes->has_room(to, limit == Limit::strict);
+    if (!has_room && limit == Limit::strict) {
+        return Delivery::full;
+    }
+    to.cell->backlog.fetch_add(level_of(*envelope), std::memory_order_relaxed);
     auto signal = std::make_unique<Signal>(Signal::Kind::forward);
     signal->envelope = envelope;
     post_signal(to, std::move(signal));
-    return Delivery::delivered;
+    return has_room ? Delivery::delivered : Delivery::overfull;
 }
 
 // A grain that slept has another cell than some of its references know.
 Delivery deliver(Address to, Envelope* envelope, Limit limit) noexcept
 {
+    if (is_elsewhere(to)) {
+        return send_to_peer(to, envelope, limit);
+    }
     Delivery outcome = deliver_there(to, envelope, limit);
     while (outcome == Delivery::dead && to.is_grain()) {
         to = present_address(to, true);
-        if (to.cell == nullptr || is_elsewhere(to)) {
+        if (to.cell == nullptr) {
             break;
         }
         outcome = deliver_there(to, envelope, limit);
     }
-    return outcome == Delivery::dead && is_elsewhere(to) ? send_to_peer(to, envelope) : outcome;
+    return outcome;
 }
 
 // Sending to many actors in turn, a sender may send eight times as much before others run: each of
@@ -334,7 +342,7 @@ void post_request(Address to, Envelope* envelope, AnswerSlot& slot) noexcept
             return;
         }
     }
-    if (cell != nullptr && slot.waiter != nullptr && closes_cycle(slot, to)) [[unlikely]] {
+    if (cell != nullptr && closes_cycle(slot, to)) [[unlikely]] {
         if (to.is_grain()) {
             to = present_address(to);
         }

@@ -11,7 +11,33 @@
 
 namespace janus::detail {
 
-enum class GrainOrder : std::uint8_t; // signal.hpp
+// What the cells of one grain on two nodes say to each other, see placement/route.hpp.
+struct GrainNote {
+    enum Kind : std::uint8_t {
+        // To who may be its host.
+        subscribe = 1, // asks for a ticket
+        subscribe_if_hosted,
+        release, // gives it back, behind the last message
+        watch,   // asks for the next `ended`
+        // From there.
+        granted,
+        redirect, // to `node`; 0: to the store
+        recall,
+        ended, // for `reason`
+        // What programs tell a grain.
+        wake,
+        sleep,
+        stop,
+        kill,
+        move // to `node`
+    };
+
+    std::uint8_t kind = 0;
+    std::uint64_t ticket = 0;
+    std::uint64_t node = 0;
+    ExitReason reason = {};
+    std::uint64_t from = 0; // set where it arrives
+};
 
 // As other nodes know a grain. The views last as long as the directory.
 struct GrainName {
@@ -24,25 +50,14 @@ public:
     // The cell of the grain with this generation, a new one if it has none. Nobody for a message
     // while the grain is being stopped.
     virtual Address find(std::uint32_t generation, bool for_message) = 0;
-    // Nobody if the program has no such type, or if its grains do not take all of `protocols`.
-    // `here`: other nodes say that it lives on this one.
-    virtual Address find(std::string_view type, std::string key, Protocols const& protocols,
-                         bool here) = 0;
+    // Nobody if the program has no such type or key, or if its grains do not take all of
+    // `protocols`.
+    virtual Address find(std::string_view type, std::string key, Protocols const& protocols) = 0;
     virtual GrainName name_of(std::uint32_t generation) = 0;
-    virtual void tell(Address grain, GrainOrder order) = 0;
+    virtual void tell(Address grain, GrainNote note) = 0;
 
 protected:
     ~GrainDirectory() = default;
-};
-
-// Which node a grain lives on, where there are several. Any thread; it must not call the directory.
-class GrainPlacement {
-public:
-    // The peer's cell; null if it is this node.
-    virtual Cell* node_of(GrainName const& grain) noexcept = 0;
-
-protected:
-    ~GrainPlacement() = default;
 };
 
 } // namespace janus::detail

@@ -9,6 +9,7 @@
 #include <janus/values/text.hpp>
 
 #include "message/runtime.hpp"
+#include "observe/log_line.hpp"
 
 namespace janus::log {
 
@@ -39,6 +40,14 @@ void write(LogLevel level, std::string_view message, Fields fields)
     constexpr std::array<std::string_view, 4> labels{"[DEBUG] ", "[INFO] ", "[WARN] ", "[ERROR] "};
     if (level == LogLevel::off || level < lowest_level().load(std::memory_order_relaxed)) {
         return;
+    }
+    if (detail::Cell const* const cell = detail::current().cell; cell && cell->runtime->logs_json) {
+        std::string members;
+        for (Field const& field : fields) {
+            members +=
+                ',' + detail::json_quoted(field.key) + ':' + detail::json_quoted(field.text.view());
+        }
+        return output().error(detail::json_log_line(level, message, members));
     }
     std::string line(labels[static_cast<std::size_t>(level)]);
     line += message;

@@ -12,6 +12,9 @@ using NodeId = std::uint64_t;
 class NodeDirectory {
 public:
     virtual NodeId home_of(Address actor) noexcept = 0;
+    // For a message to an actor elsewhere. `is_strict`: it would be refused, not make its sender
+    // wait.
+    virtual bool has_room(Address actor, bool is_strict) noexcept = 0;
 
 protected:
     ~NodeDirectory() = default;
@@ -22,6 +25,17 @@ inline bool is_elsewhere(Address actor) noexcept
 {
     return actor.cell != nullptr &&
            actor.cell->owner.load(std::memory_order_relaxed) == Owner::peer;
+}
+
+// Of an actor elsewhere.
+inline bool is_node_lost(Address actor) noexcept
+{
+    return actor.cell->phase.load(std::memory_order_relaxed) > Phase::running;
+}
+
+inline ExitReason node_lost()
+{
+    return ExitReason{ExitReason::error{String("node_lost")}};
 }
 
 } // namespace janus::detail

@@ -18,6 +18,7 @@
 #include <janus/string.hpp>
 
 #include "message/node_variables.hpp"
+#include "observe/metrics.hpp"
 #include "scheduler/scheduler.hpp"
 #include "scheduler/strand.hpp"
 
@@ -100,6 +101,8 @@ public:
     NodeDirectory* nodes = nullptr; // null: it is alone
     List<String> arguments;
     std::atomic<LogLevel> log_level{LogLevel::info}; // of janus::log
+    bool logs_json = false;
+    Metrics metrics;
 
     // Started by its first user, under the lock: most programs need neither it nor its code.
     std::shared_ptr<NodeNetwork> network;
@@ -114,6 +117,7 @@ public:
     void end_pending() noexcept;
     // Wakes `cell` when nothing is going on; see `check_idle`.
     void wait_for_idle(Cell& cell);
+    bool is_idle_wanted() const noexcept { return idle_wanted_.load(); }
     bool check_idle() noexcept;
     // Nothing is going on on this node.
     bool is_idle() noexcept;

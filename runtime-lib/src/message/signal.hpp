@@ -50,16 +50,11 @@ struct Signal : Pooled {
     Envelope* envelope = nullptr;
 };
 
-// What anybody may tell a grain, wherever it lives.
-enum class GrainOrder : std::uint8_t { none, wake, sleep };
-
 // Something to do in a cell's own turn.
 class Call {
 public:
     virtual ~Call() = default;
     virtual void run(Cell& cell) = 0;
-    // What it is to a grain on another node; with `none` it does not get there.
-    virtual GrainOrder order() const noexcept { return GrainOrder::none; }
     // The cell is gone.
     virtual void refuse() noexcept {}
 };

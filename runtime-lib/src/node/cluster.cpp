@@ -50,11 +50,6 @@ bool Running::is_ready(Waiter const& waiter) noexcept
     return static_cast<Running const&>(waiter).cell_->runtime->is_ending();
 }
 
-List<String> cluster::nodes()
-{
-    return {"local"};
-}
-
 String cluster::tree()
 {
     return String(detail::describe_actors(detail::current_runtime()));

@@ -6,6 +6,7 @@
 #include "actor/lazy_backtraces.hpp"
 #include "actor/life.hpp"
 #include "actor/name_registry.hpp"
+#include "node/cluster_member.hpp"
 #include "node/stop_actors.hpp"
 #include "observe/output_log.hpp"
 #include "observe/process_output.hpp"
@@ -24,7 +25,7 @@ std::unique_ptr<Log> log_for(Options const& options, Seams const& seams)
         return nullptr;
     }
     Output& output = seams.output != nullptr ? *seams.output : process_output();
-    return std::make_unique<OutputLog>(options.log_level, output);
+    return std::make_unique<OutputLog>(options.log_level, output, options.logs_json);
 }
 
 Runtime::Settings settings_from(Options const& options, Seams seams, Log* own_log)
@@ -54,6 +55,7 @@ Node::Node(Options options, Seams seams)
     survive_file_size_limit();
     runtime_->arguments = options_.arguments;
     runtime_->log_level = options_.log_level;
+    runtime_->logs_json = options_.logs_json;
     runtime_->names = names_.get();
     runtime_->grains = grains_.get();
     runtime_->root_supervisors = roots_.get();
@@ -67,7 +69,7 @@ Node::~Node()
         // They may still use all of it.
         static_cast<void>(grains_.release());
         static_cast<void>(runtime_.release());
-        static_cast<void>(peers_.release());
+        static_cast<void>(cluster_.release());
         static_cast<void>(names_.release());
         static_cast<void>(roots_.release());
         return;
@@ -78,31 +80,67 @@ Node::~Node()
     runtime_->for_each_cell([this](Cell& cell) { runtime_->life().abandon(cell); });
 }
 
-Peers& Node::connect(Peers::Self self, GrainPlacement& placement)
+ClusterMember& Node::join(Clock& clock)
 {
-    peers_ = std::make_unique<Peers>(*runtime_, *net_, std::move(self));
-    runtime_->nodes = peers_.get();
-    grains_->place_by(placement);
-    return *peers_;
+    cluster_ = std::make_unique<ClusterMember>(options_, net_, clock, *grains_);
+    runtime_->nodes = cluster_.get();
+    grains_->routes = &cluster_->placement();
+    cluster_->start();
+    return *cluster_;
+}
+
+void Node::wait_until(std::function<bool()> const& holds, std::int64_t milliseconds)
+{
+    std::int64_t const limit = runtime_->elapsed_milliseconds() + milliseconds;
+    while (!holds() && runtime_->elapsed_milliseconds() < limit) {
+        runtime_->block_until([] { return false; }, runtime_->elapsed_milliseconds() + 2);
+    }
+}
+
+void Node::stop_program()
+{
+    if (std::exchange(stopped_, true)) {
+        return;
+    }
+    runtime_->begin_stopping();
+    stop_actors(*runtime_);
+    if (cluster_) { // their last messages may still be looking for their grains
+        wait_until([this] { return runtime_->is_idle(); }, options_.shutdown.millis());
+    }
+    grains_->stop();
 }
 
 void Node::stop()
 {
-    if (!std::exchange(stopped_, true)) {
-        runtime_->begin_stopping();
-        stop_actors(*runtime_);
-        grains_->stop();
-        runtime_->stop_threads();
-        finish_backtraces();
-        grains_->close();
+    if (stopped_) {
+        return;
     }
+    bool const is_member = cluster_ && cluster_->is_member();
+    if (is_member) {
+        cluster_->begin_draining();
+        wait_until([this] { return cluster_->has_drained(); },
+                   options_.cluster.drain.millis() - options_.cluster.drain_delay.millis());
+    }
+    stop_program();
+    if (is_member) {
+        wait_until([this] { return runtime_->is_idle(); }, 1'000);
+        cluster_->begin_leaving();
+        wait_until([this] { return !cluster_->is_member(); }, 2'000);
+    }
+    if (cluster_) {
+        cluster_->disconnect();
+    }
+    runtime_->stop_threads();
+    finish_backtraces();
+    grains_->close();
 }
 
 void Node::end_on_signals()
 {
     report_exhausted_stacks(&describe_actor, &describe_message);
-    interrupts_ =
-        std::make_unique<Interrupts>([this] { runtime_->request_end(); }, [this] { print_tree(); });
+    interrupts_ = std::make_unique<Interrupts>(
+        [this] { cluster_ ? cluster_->request_end() : runtime_->request_end(); },
+        [this] { print_tree(); });
 }
 
 std::string Node::tree()

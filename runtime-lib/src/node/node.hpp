@@ -10,10 +10,10 @@
 
 #include "grain/grain_host.hpp"
 #include "message/runtime.hpp"
-#include "peer/peers.hpp"
 
 namespace janus::detail {
 
+class ClusterMember;
 class Interrupts;
 class NameRegistry;
 class RootSupervisors;
@@ -26,12 +26,13 @@ public:
     Node(Node const&) = delete;
     Node& operator=(Node const&) = delete;
 
-    // From now on its actors can be reached from other nodes, over the net of its seams, which it
-    // must have. Call once, before it has grains.
-    Peers& connect(Peers::Self self, GrainPlacement& placement);
-
+    // Applies to the cluster of its options, and counts leases on this clock. Call once, before it
+    // has grains. Throws ClusterError and StoreError.
+    ClusterMember& join(Clock& clock);
     void end_on_signals();
     void stop();
+    // For simulations: its actors and grains end, but it stays a member.
+    void stop_program();
     // For simulations: it ends at once, and nothing of it is stopped in order.
     void crash() noexcept { stopped_ = true; }
 
@@ -42,12 +43,14 @@ public:
     void print_tree();
 
 private:
+    void wait_until(std::function<bool()> const& holds, std::int64_t milliseconds);
+
     Options options_;
     Net* const net_;
     std::unique_ptr<Log> log_; // unless it was given one
     std::unique_ptr<RootSupervisors> roots_;
     std::unique_ptr<NameRegistry> names_;
-    std::unique_ptr<Peers> peers_; // null: it is alone
+    std::unique_ptr<ClusterMember> cluster_; // null: it is alone
     std::unique_ptr<Runtime> runtime_;
     std::unique_ptr<GrainHost> grains_;
     std::unique_ptr<Interrupts> interrupts_;

@@ -8,6 +8,7 @@
 #include "actor/lifecycle.hpp"
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
+#include "node/cluster_member.hpp"
 #include "node/node.hpp"
 
 namespace janus {
@@ -94,7 +95,12 @@ void throw_cancelled()
 
 ActorSystem::ActorSystem(Options options, Seams seams)
     : node_(std::make_unique<detail::Node>(std::move(options), seams))
-{}
+{
+    // A simulation starts all its nodes before it waits for any.
+    if (!node_->options().cluster.name.empty() && seams.executor == nullptr) {
+        node_->join(runtime().clock()).wait_until_joined();
+    }
+}
 
 ActorSystem::~ActorSystem() = default;
 

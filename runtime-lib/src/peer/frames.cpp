@@ -27,6 +27,15 @@ std::string framed(FrameKind kind, std::string_view content)
     return frame;
 }
 
+void append_message(std::string& frames, std::string_view head, std::string_view content)
+{
+    std::string length;
+    append_varint(length, head.size());
+    append_fixed(frames, 1 + length.size() + head.size() + content.size(), length_size);
+    frames += static_cast<char>(FrameKind::message);
+    frames.append(length).append(head).append(content);
+}
+
 void FrameReader::add(std::string_view piece)
 {
     bytes_.erase(0, read_);

@@ -16,16 +16,20 @@
 #include <janus/string.hpp>
 #include <janus/values/exit_reason.hpp>
 
+#include "message/grain_directory.hpp"
 #include "wire/references.hpp"
 
 namespace janus::detail {
 
 enum class FrameKind : std::uint8_t {
     hello = 1, // the first one of either side
-    received,  // how many frames have come; only of those after this one it is known
+    received,  // how many bytes of the kinds from `message` on have come
+    probe,     // on connections of their own
     message,
     answer,
     signal,
+    note,
+    mailbox,
     types
 };
 
@@ -40,7 +44,9 @@ struct Hello {
     std::uint32_t version = 1; // of the frames
     String cluster;
     std::uint64_t node = 0;
-    std::uint64_t received = 0; // frames of the other side, over all streams
+    std::uint64_t to = 0;       // another node may have the address by now
+    bool probes = false;        // the connection is for those
+    std::uint64_t received = 0; // bytes of the other side, over all streams
     std::uint64_t types = 0;    // a digest of the messages that this node knows
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -48,6 +54,8 @@ struct Hello {
         archive& boost::serialization::make_nvp("version", version);
         archive& boost::serialization::make_nvp("cluster", cluster);
         archive& boost::serialization::make_nvp("node", node);
+        archive& boost::serialization::make_nvp("to", to);
+        archive& boost::serialization::make_nvp("probes", probes);
         archive& boost::serialization::make_nvp("received", received);
         archive& boost::serialization::make_nvp("types", types);
     }
@@ -77,20 +85,18 @@ struct TypesFrame {
     }
 };
 
-struct MessageFrame {
-    static constexpr FrameKind kind = FrameKind::message;
-
+struct MessageHead {
     ActorName to;
     String type;
     std::uint32_t revision = 0;
-    Bytes content;
+    List<ActorName> callers; // see remote_chain.hpp
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("to", to);
         archive& boost::serialization::make_nvp("type", type);
         archive& boost::serialization::make_nvp("revision", revision);
-        archive& boost::serialization::make_nvp("content", content);
+        archive& boost::serialization::make_nvp("callers", callers);
     }
 };
 
@@ -110,23 +116,12 @@ struct AnswerFrame {
 // A signal between actors, see Signal.
 struct SignalFrame {
     static constexpr FrameKind kind = FrameKind::signal;
-    enum class What : std::uint8_t {
-        monitor = 1,
-        demonitor,
-        link,
-        unlink,
-        down,
-        exit,
-        stop,
-        kill,
-        order
-    };
+    enum class What : std::uint8_t { monitor = 1, demonitor, link, unlink, down, exit, stop, kill };
 
     std::uint8_t what = 0;
     ActorName to;
     ActorName from;
     std::uint64_t monitor = 0; // numbered by who watches
-    std::uint8_t order = 0;    // a GrainOrder
     ExitReason reason;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -135,11 +130,58 @@ struct SignalFrame {
         archive& boost::serialization::make_nvp("to", to);
         archive& boost::serialization::make_nvp("from", from);
         archive& boost::serialization::make_nvp("monitor", monitor);
-        archive& boost::serialization::make_nvp("order", order);
         archive& boost::serialization::make_nvp("reason", reason);
     }
 };
 
+struct NoteFrame {
+    static constexpr FrameKind kind = FrameKind::note;
+    ActorName grain;
+    GrainNote note;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("grain", grain);
+        archive& boost::serialization::make_nvp("kind", note.kind);
+        archive& boost::serialization::make_nvp("ticket", note.ticket);
+        archive& boost::serialization::make_nvp("node", note.node);
+        archive& boost::serialization::make_nvp("reason", note.reason);
+    }
+};
+
+struct MailboxFrame {
+    static constexpr FrameKind kind = FrameKind::mailbox;
+    ActorName actor;
+    bool is_full = false;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("actor", actor);
+        archive& boost::serialization::make_nvp("is_full", is_full);
+    }
+};
+
+// A question or its answer, see Probes.
+struct ProbeFrame {
+    static constexpr FrameKind kind = FrameKind::probe;
+    std::uint64_t view = 0;
+    Bytes roster;          // if the other side may be behind
+    std::int64_t sent = 0; // on the asker's clock
+    bool promises = false;
+    bool confirms = false;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("view", view);
+        archive& boost::serialization::make_nvp("roster", roster);
+        archive& boost::serialization::make_nvp("sent", sent);
+        archive& boost::serialization::make_nvp("promises", promises);
+        archive& boost::serialization::make_nvp("confirms", confirms);
+    }
+};
+
+// `head` is an encoded MessageHead; empty if it is that of the message before.
+void append_message(std::string& frames, std::string_view head, std::string_view content);
 std::string framed(FrameKind kind, std::string_view content);
 
 template <class F> std::string to_frame(F const& frame)
@@ -151,6 +193,7 @@ struct Frame {
     FrameKind kind;
     std::string_view content; // until the next call of the reader
 
+    std::size_t size() const noexcept { return 5 + content.size(); }
     template <class F> Option<F> as() const
     {
         return kind == F::kind ? decode<F>(content) : Option<F>();
@@ -162,6 +205,7 @@ class FrameReader {
 public:
     // Of a whole frame. A stranger may send less than a member.
     static constexpr std::size_t most_of_stranger = 4'096;
+    static constexpr std::size_t most_of_probe = std::size_t{4} << 20;
     static constexpr std::size_t most_of_member = std::size_t{65} << 20;
 
     void allow(std::size_t largest) noexcept { largest_ = largest; }

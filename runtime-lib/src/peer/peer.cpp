@@ -5,6 +5,8 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 
+#include "message/backpressure.hpp"
+#include "message/inbox_level.hpp"
 #include "wire/message_types.hpp"
 
 namespace janus::detail {
@@ -13,12 +15,13 @@ namespace {
 
 constexpr ActorKind peer_kind{"node", MailboxLimits()};
 constexpr std::int64_t first_redial = 50; // milliseconds
-constexpr std::int64_t last_redial = 5'000;
+constexpr std::int64_t last_redial = 500;
+constexpr std::size_t large_write = std::size_t{256} << 10;
 
 } // namespace
 
 Peer::Peer(Cell& cell, Peers& peers, NodeId node, ReferenceTable& references)
-    : SignalBody(cell), peers_(peers), node_(node), references_(references),
+    : SignalBody(cell), peers_(peers), self_(peers.self()), node_(node), references_(references),
       former_generation_(cell.generation.load(std::memory_order_relaxed))
 {
     cell.kind.store(&peer_kind, std::memory_order_relaxed);
@@ -37,24 +40,48 @@ Turn Peer::handle(std::unique_ptr<Signal> signal)
     if (signal->kind == Signal::Kind::call && signal->to.generation == own_generation) {
         signal->work->run(cell());
     } else if (signal->kind == Signal::Kind::forward) {
+        cell().backlog.fetch_sub(level_of(*signal->envelope));
         send_message(signal->to, std::exchange(signal->envelope, nullptr));
     } else if (state_ == State::member) {
         send_signal(*signal);
     } else {
         answer_for_lost(*signal);
     }
+    if (session_.unwritten() + session_.to_confirm() >= large_write) {
+        flush();
+    }
     return Turn::goes_on;
 }
 
 bool Peer::has_work() noexcept
 {
-    return session_.has_news() ||
+    bool const has_room_again =
+        std::ranges::any_of(full_here_, [](Full const& full) { return has_capacity(full.actor); });
+    return session_.unwritten() != 0 || session_.unconfirmed() != unconfirmed_.load() ||
+           has_room_again ||
+           (waits_for_soon_ ? soon_.fired.load(std::memory_order_acquire)
+                            : session_.to_confirm() != 0 || !full_here_.empty()) ||
            (redial_after_ != 0 && redial_.fired.load(std::memory_order_acquire));
+}
+
+void Peer::flush()
+{
+    session_.flush();
+    show_unconfirmed();
+    release_waiting(cell());
 }
 
 Turn Peer::work()
 {
-    session_.confirm();
+    report_room();
+    bool const is_due = soon_.fired.exchange(false, std::memory_order_acq_rel);
+    is_due || session_.unwritten() != 0 ? flush() : show_unconfirmed();
+    waits_for_soon_ = waits_for_soon_ && !is_due;
+    if (!waits_for_soon_ && (session_.to_confirm() != 0 || !full_here_.empty())) {
+        waits_for_soon_ = true;
+        disarm(soon_);
+        arm(soon_, cell(), now_milliseconds(cell()) + 5);
+    }
     if (redial_after_ != 0 && redial_.fired.load(std::memory_order_acquire)) {
         redial_.fired.store(false, std::memory_order_relaxed);
         dial();
@@ -79,6 +106,8 @@ void Peer::joined(std::string address)
 {
     if (state_ == State::unknown) {
         state_ = State::member;
+    }
+    if (address_.empty() && !address.empty()) {
         address_ = std::move(address);
         dial();
     }
@@ -87,10 +116,10 @@ void Peer::joined(std::string address)
 // The smaller number dials, so that two never dial each other.
 void Peer::dial()
 {
-    if (state_ != State::member || peers_.self().id > node_) {
+    if (state_ != State::member || self_ > node_) {
         return;
     }
-    peers_.net().connect(address_, [&cell = cell()](std::unique_ptr<Stream> stream) {
+    peers_.net().connect(address_, [&cell = cell()](std::unique_ptr<Stream> stream, bool) {
         auto const made = std::make_shared<std::unique_ptr<Stream>>(std::move(stream));
         post_to_peer(cell, [made](Peer& peer) { peer.dialled(std::move(*made)); });
     });
@@ -101,7 +130,7 @@ void Peer::dialled(std::unique_ptr<Stream> stream)
     if (stream == nullptr || state_ != State::member) {
         return disconnect();
     }
-    stream_ = peers_.new_stream();
+    stream_ = peers_.new_number();
     reader_ = FrameReader();
     greeting_ = std::move(stream);
     greeting_->write(to_frame(hello()));
@@ -113,10 +142,13 @@ void Peer::dialled(std::unique_ptr<Stream> stream)
 
 void Peer::accepted(std::unique_ptr<Stream> stream, std::uint64_t number, Hello const& hello)
 {
+    if (state_ != State::member) {
+        return;
+    }
     stream->write(to_frame(this->hello()));
     stream_ = number;
     reader_ = FrameReader();
-    if (state_ != State::member || !begin_session(std::move(stream), hello)) {
+    if (!begin_session(std::move(stream), hello)) {
         disconnect();
     }
 }
@@ -164,8 +196,9 @@ void Peer::take_types(TypesFrame const& frame)
 Hello Peer::hello() const
 {
     Hello hello;
-    hello.cluster = String(peers_.self().cluster);
-    hello.node = peers_.self().id;
+    hello.cluster = String(peers_.cluster());
+    hello.node = self_;
+    hello.to = node_;
     hello.received = session_.received();
     hello.types = message_type_digest();
     return hello;
@@ -176,7 +209,7 @@ void Peer::disconnect()
     session_.disconnect();
     greeting_ = nullptr;
     stream_ = 0;
-    if (state_ == State::member && peers_.self().id < node_) {
+    if (state_ == State::member && self_ < node_) {
         redial_after_ = std::clamp(redial_after_ * 2, first_redial, last_redial);
         disarm(redial_);
         arm(redial_, cell(), now_milliseconds(cell()) + redial_after_);
@@ -185,7 +218,7 @@ void Peer::disconnect()
 
 void Peer::read(std::uint64_t stream, std::string_view piece)
 {
-    if (stream != stream_) {
+    if (stream != stream_ || self_ != peers_.self()) {
         return; // there is a newer one
     }
     if (piece.empty()) {
@@ -210,10 +243,14 @@ bool Peer::take(Frame const& frame)
         return take_hello(frame);
     }
     if (is_counted(frame.kind)) {
-        session_.count_received();
+        session_.count_received(frame);
     }
-    if (Option<MessageFrame> const message = frame.as<MessageFrame>()) {
-        take_message(*message);
+    if (frame.kind == FrameKind::message) {
+        take_message(frame.content);
+    } else if (Option<NoteFrame> const note = frame.as<NoteFrame>()) {
+        take_note(*note);
+    } else if (Option<MailboxFrame> const mailbox = frame.as<MailboxFrame>()) {
+        set_full_there(import_there(mailbox->actor), mailbox->is_full);
     } else if (Option<AnswerFrame> const answer = frame.as<AnswerFrame>()) {
         take_answer(*answer);
     } else if (Option<TypesFrame> const types = frame.as<TypesFrame>()) {
@@ -236,7 +273,7 @@ bool Peer::take_hello(Frame const& frame)
 {
     Option<Hello> const hello = frame.as<Hello>();
     if (greeting_ == nullptr || hello.is_none() || hello->node != node_ ||
-        hello->cluster.view() != peers_.self().cluster || hello->version != Hello{}.version ||
+        hello->cluster.view() != peers_.cluster() || hello->version != Hello{}.version ||
         !begin_session(std::move(greeting_), *hello)) {
         peers_.rejections().add(Rejected::stranger, "node " + std::to_string(node_) +
                                                         " is not the one that answers at '" +

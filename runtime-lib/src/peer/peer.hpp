@@ -1,7 +1,8 @@
 #pragma once
 // Peer: another node, as an actor of this one. Its cell stands for all actors over there: a message
 // or a signal to one of them is a signal to it, which it encodes and sends. What comes back it
-// hands out here. It never runs at the same time as itself, so nothing in it needs a lock.
+// hands out here. It never runs at the same time as itself, so only what senders look at has a
+// lock.
 
 #include <cstdint>
 #include <map>
@@ -28,7 +29,13 @@ public:
     Peer(Cell& cell, Peers& peers, NodeId node, ReferenceTable& references);
     ~Peer() override;
 
+    // -- any thread
+    NodeId node() const noexcept { return node_; }
+    // See NodeDirectory.
+    bool has_room(Address to, bool is_strict) noexcept;
+
     // -- in its own turn
+    void tell(Address grain, GrainNote note);
     void joined(std::string address);
     void lost();
     // The other node has dialled and said hello.
@@ -40,7 +47,7 @@ public:
 
     // What is under way between the two nodes. For simulations, between turns.
     struct Open {
-        std::size_t frames;   // not yet confirmed
+        std::size_t bytes;    // not yet confirmed
         std::size_t calls;    // made here
         std::size_t callers;  // of calls made there
         std::size_t watching; // monitors made here
@@ -85,12 +92,24 @@ private:
     void reject(Rejected what, std::string const& sent);
     void take_types(TypesFrame const& frame);
     void take_answer(AnswerFrame const& frame);
-    void take_message(MessageFrame const& frame);
+    bool take_head(std::string_view head);
+    void take_message(std::string_view frame);
+    void deliver(Envelope* envelope);
+    void take_note(NoteFrame frame);
+    // A grain as its cell on the other node.
+    Address import_there(ActorName const& name);
     void take_signal(SignalFrame const& frame);
     void take_monitor(SignalFrame const& frame, Address target, Address watcher);
     void refuse_signal_there(SignalFrame::What answer, SignalFrame const& frame);
 
+    void flush();
+    void show_unconfirmed();
+    void set_full_there(Address actor, bool is_full);
+    void report_full(Address actor, ActorName const& name);
+    void report_room();
+
     Peers& peers_;
+    NodeId const self_;
     NodeId const node_;
     ReferenceTable& references_;
     std::uint32_t const former_generation_; // of the cell
@@ -105,6 +124,26 @@ private:
     FrameReader reader_;
     Timer redial_;
     std::int64_t redial_after_ = 0; // milliseconds; 0: it is not waited for
+
+    Timer soon_; // to confirm what no answer has, and to look at full mailboxes
+    bool waits_for_soon_ = false;
+
+    // The last message in each direction: most are like the one before.
+    struct Like {
+        Address to;
+        WireMessage const* type = nullptr;
+        MessageHead head;
+    } sent_, taken_;
+
+    struct Full {
+        Address actor;
+        ActorName name;
+    };
+    std::vector<Full> full_here_;
+    std::atomic<std::size_t> unconfirmed_{0};
+    std::atomic<bool> has_full_there_{false};
+    Lock full_lock_;
+    std::vector<Address> full_there_;
 
     std::map<std::uint64_t, RemoteCall> calls_; // that wait for an answer from there
     std::map<std::uint64_t, Watch> watching_;   // of actors there, by our number

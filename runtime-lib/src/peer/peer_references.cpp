@@ -9,7 +9,7 @@ namespace janus::detail {
 
 std::uint64_t PeerReferences::this_node() const noexcept
 {
-    return peers_.self().id;
+    return peers_.self();
 }
 
 ActorName PeerReferences::export_actor(Address actor)
@@ -24,7 +24,7 @@ ActorName PeerReferences::export_actor(Address actor)
         name.number = actor.number;
         name.generation = actor.generation;
         name.node = peers_.home_of(actor);
-        if (name.node == peers_.self().id) {
+        if (name.node == peers_.self()) {
             peers_.exported().add(actor);
         }
     }
@@ -35,14 +35,14 @@ Address PeerReferences::import_actor(ActorName const& name, Protocols const& pro
 {
     if (!name.type.is_empty()) {
         return peers_.runtime().grains->find(name.type.view(), std::string(name.key.view()),
-                                             protocols, false);
+                                             protocols);
     }
     // No actor has such a generation; it would pass for a grain of this node, or for a peer.
     if (name.number == 0 || name.generation == Peer::own_generation ||
         (name.generation & grain_generation) != 0) {
         return {};
     }
-    if (name.node == peers_.self().id) {
+    if (name.node == peers_.self()) {
         return peers_.exported().find(name.number, name.generation, protocols);
     }
     Cell* const way = peers_.way_to_named(name.node);

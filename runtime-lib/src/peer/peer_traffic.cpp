@@ -9,18 +9,10 @@
 #include "message/grain_directory.hpp"
 #include "message/receiving.hpp"
 #include "peer/peer.hpp"
+#include "peer/remote_chain.hpp"
 #include "wire/message_types.hpp"
 
 namespace janus::detail {
-
-namespace {
-
-ExitReason node_lost()
-{
-    return ExitReason{ExitReason::error{String("node_lost")}};
-}
-
-} // namespace
 
 // -- to the other node
 
@@ -38,14 +30,7 @@ void Peer::send_message(Address to, Envelope* envelope)
         return free_envelope(envelope); // the signal behind it says so too
     }
     if (state_ != State::member) {
-        // Another node has the grain by now.
-        Address const place = present_address(to, true);
-        if (place.cell != nullptr && place.cell != &cell()) {
-            post(place, envelope);
-        } else {
-            drop_silently(envelope, AskError{AskError::NodeLost{}});
-        }
-        return;
+        return drop_silently(envelope, AskError{AskError::NodeLost{}});
     }
     EncodedMessage message = encode_message(*envelope, references_);
     if (message.type == nullptr) {
@@ -53,9 +38,26 @@ void Peer::send_message(Address to, Envelope* envelope)
         return drop_silently(envelope, AskError{AskError::Unhandled{}});
     }
     keep_calls(std::move(message.calls));
-    session_.send(MessageFrame{references_.export_actor(to), String(message.type->name),
-                               message.type->revision, Bytes(message.bytes)});
+    AnswerSlot const* const request = request_slot(envelope->slot);
+    List<ActorName> callers =
+        request != nullptr ? export_callers(*request, references_) : List<ActorName>();
+    if (to == sent_.to && message.type == sent_.type && callers == sent_.head.callers) {
+        session_.send_message({}, message.bytes);
+    } else {
+        sent_ = {to,
+                 message.type,
+                 {references_.export_actor(to), String(message.type->name), message.type->revision,
+                  std::move(callers)}};
+        session_.send_message(encode(sent_.head).unwrap(), message.bytes);
+    }
     drop_silently(envelope, AskError{AskError::NoReply{}});
+}
+
+void Peer::tell(Address grain, GrainNote note)
+{
+    if (state_ == State::member) {
+        session_.send(NoteFrame{references_.export_actor(grain), std::move(note)});
+    }
 }
 
 void Peer::answer(std::uint64_t call, EncodedAnswer answer)
@@ -82,9 +84,6 @@ void Peer::send_signal(Signal& signal)
             signal.from.cell != nullptr ? references_.export_actor(signal.from) : ActorName();
         frame.monitor = monitor;
         frame.reason = signal.reason;
-        if (what == What::order) {
-            frame.order = static_cast<std::uint8_t>(signal.work->order());
-        }
         session_.send(frame);
     };
     switch (signal.kind) {
@@ -112,7 +111,7 @@ void Peer::send_signal(Signal& signal)
     case Kind::kill:
         return send(What::kill);
     case Kind::call:
-        return signal.work->order() != GrainOrder::none ? send(What::order) : signal.work->refuse();
+        return signal.work->refuse();
     default:
         return; // between a supervisor and its children, which live on one node
     }
@@ -121,7 +120,7 @@ void Peer::send_signal(Signal& signal)
 void Peer::answer_for_lost(Signal& signal)
 {
     if (signal.to.is_grain()) {
-        return refuse_signal(signal); // another node has it by now
+        return; // for an incarnation that has ended with its node
     }
     if (signal.kind == Signal::Kind::monitor) {
         post_signal_about(signal.from, Signal::Kind::down, signal.to, signal.monitor, node_lost());
@@ -138,6 +137,9 @@ void Peer::lost()
     cell().phase.store(Phase::draining, std::memory_order_relaxed); // see `is_alive`
     disconnect();
     session_ = Session();
+    reader_ = FrameReader();
+    full_here_.clear();
+    has_full_there_.store(false);
     for (auto& [number, call] : std::exchange(calls_, {})) {
         call.fail(AskError{AskError::NodeLost{}});
     }
@@ -156,31 +158,72 @@ void Peer::lost()
 
 // -- from the other node
 
-void Peer::take_message(MessageFrame const& frame)
+Address Peer::import_there(ActorName const& name)
 {
-    std::string_view const content = frame.content.view();
-    WireMessage const* const type = find_message_type(frame.type.view(), frame.revision);
+    Address actor = references_.import_actor(name, {});
+    actor.cell = actor.is_grain() ? &cell() : actor.cell;
+    return actor;
+}
+
+bool Peer::take_head(std::string_view head)
+{
+    Option<MessageHead> found = decode<MessageHead>(head);
+    taken_ = {};
+    if (found) {
+        taken_.type = find_message_type(found->type.view(), found->revision);
+        taken_.head = *found;
+    }
+    return found.is_some();
+}
+
+void Peer::take_message(std::string_view frame)
+{
+    ByteCursor cursor(frame);
+    if (std::string_view const bytes = cursor.counted();
+        cursor.failed() || (!bytes.empty() && !take_head(bytes))) {
+        return reject(Rejected::frame, "a damaged frame");
+    }
+    std::string_view const content = cursor.rest();
+    auto& [to, type, head] = taken_;
     if (type == nullptr) {
         reject(Rejected::message_type, "messages that this program does not know: " +
-                                           message_type_text(frame.type.view(), frame.revision));
+                                           message_type_text(head.type.view(), head.revision));
         return refuse_message(content, AskError{AskError::Unhandled{}}, references_);
     }
-    Protocols const taken{&type->payload};
-    Address const to =
-        frame.to.type.is_empty()
-            ? references_.import_actor(frame.to, taken)
-            : cell().runtime->grains->find(frame.to.type.view(), std::string(frame.to.key.view()),
-                                           taken, true);
+    if (to.cell == nullptr ||
+        to.cell->generation.load(std::memory_order_relaxed) != to.generation) {
+        to = references_.import_actor(head.to, {&type->payload});
+    }
     if (!is_alive(to)) {
         reject(Rejected::receiver, std::string(type->name) + " to an actor that is gone");
         return refuse_message(content, AskError{AskError::ActorDead{}}, references_);
     }
     DecodedMessage const message = decode_message(content, *type, references_);
     if (message.envelope != nullptr) {
-        post(to, message.envelope);
+        deliver(message.envelope);
     } else {
         reject(Rejected::message,
                std::string(type->name) + " that cannot be read: " + message.reason);
+    }
+}
+
+void Peer::deliver(Envelope* envelope)
+{
+    if (AnswerSlot* const request = request_slot(envelope->slot)) {
+        import_callers(*request, taken_.head.callers, references_);
+        post_request(taken_.to, envelope, *request);
+    } else if (post(taken_.to, envelope) == Delivery::overfull) {
+        report_full(taken_.to, taken_.head.to);
+    }
+}
+
+void Peer::take_note(NoteFrame frame)
+{
+    if (Address const grain = references_.import_actor(frame.grain, {}); grain.is_grain()) {
+        frame.note.from = node_;
+        cell().runtime->grains->tell(grain, std::move(frame.note));
+    } else {
+        reject(Rejected::receiver, "a question about a grain that this program cannot have");
     }
 }
 
@@ -198,7 +241,7 @@ void Peer::take_signal(SignalFrame const& frame)
 {
     using What = SignalFrame::What;
     Address const to = references_.import_actor(frame.to, {});
-    Address const from = references_.import_actor(frame.from, {});
+    Address const from = import_there(frame.from);
     switch (static_cast<What>(frame.what)) {
     case What::monitor:
         return take_monitor(frame, to, from);
@@ -237,10 +280,6 @@ void Peer::take_signal(SignalFrame const& frame)
         return to.cell != nullptr ? request_stop(to, frame.reason) : void();
     case What::kill:
         return to.cell != nullptr ? request_kill(to) : void();
-    case What::order:
-        return to.is_grain()
-                   ? cell().runtime->grains->tell(to, static_cast<GrainOrder>(frame.order))
-                   : void();
     }
 }
 

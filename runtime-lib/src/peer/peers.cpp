@@ -11,14 +11,35 @@ namespace janus::detail {
 struct Peers::Greeting {
     std::uint64_t const number;
     FrameReader reader{};
-    Cell* peer = nullptr; // once it is known
+    Cell* peer = nullptr;           // once it is known
+    std::optional<NodeId> prober{}; // instead
+    bool has_probed = false;        // since it was last looked at
 };
 
-Peers::Peers(Runtime& runtime, Net& net, Self self)
-    : runtime_(runtime), net_(net), self_(std::move(self)), rejections_(runtime.log())
+Peers::Peers(Runtime& runtime, Net& net, std::string cluster)
+    : runtime_(runtime), net_(net), cluster_(std::move(cluster)), rejections_(runtime.log())
+{}
+
+std::string Peers::listen(std::string const& address)
 {
-    net_.listen(self_.address,
-                [this](std::unique_ptr<Stream> stream) { accept(std::move(stream)); });
+    return net_.listen(address,
+                       [this](std::unique_ptr<Stream> stream) { accept(std::move(stream)); });
+}
+
+void Peers::begin_as(NodeId self)
+{
+    probers_.clear();
+    LockGuard const guard(lock_);
+    self_.store(self);
+    for (auto const& [node, way] : former_ways_.emplace_back(std::exchange(ways_, {}))) {
+        post_to_peer(*way.cell, [](Peer& peer) { peer.lost(); });
+    }
+}
+
+void Peers::tell(Address grain, GrainNote note)
+{
+    post_to_peer(*grain.cell,
+                 [grain, note = std::move(note)](Peer& peer) { peer.tell(grain, note); });
 }
 
 Cell* Peers::known(NodeId node)
@@ -48,7 +69,7 @@ Cell* Peers::way_to_named(NodeId node)
     constexpr std::size_t most_unknown = 1'024;
     {
         LockGuard const guard(lock_);
-        if (!ways_.contains(node) && ways_.size() >= members_ + most_unknown) {
+        if (!ways_.contains(node) && named_++ >= most_unknown) {
             return nullptr;
         }
     }
@@ -67,20 +88,11 @@ std::map<NodeId, Peer const*> Peers::all()
 
 NodeId Peers::home_of(Address actor) noexcept
 {
-    if (is_elsewhere(actor)) {
-        LockGuard const guard(lock_);
-        for (auto const& [node, way] : ways_) {
-            if (way.cell == actor.cell) {
-                return node;
-            }
-        }
-    }
-    return self_.id;
+    return is_elsewhere(actor) ? static_cast<Peer*>(actor.cell->body)->node() : self();
 }
 
 void Peers::joined(NodeId node, std::string const& address)
 {
-    ++members_;
     post_to_peer(way_to(node), [address](Peer& peer) { peer.joined(address); });
 }
 
@@ -96,35 +108,71 @@ void Peers::accept(std::unique_ptr<Stream> stream)
         rejections_.add(Rejected::stranger, "a connection is closed: it has not said hello");
         strangers_.erase(strangers_.begin());
     }
-    auto const greeting = std::make_shared<Greeting>(Greeting{new_stream()});
+    auto const greeting = std::make_shared<Greeting>(Greeting{new_number()});
     Stream& accepted = *(strangers_[greeting->number] = std::move(stream));
+    close_when_silent(greeting);
     accepted.read([this, greeting](std::string_view piece) { greet(*greeting, piece); });
 }
 
-Cell* Peers::member_of(Option<Hello> const& hello)
+// Nothing else would tell that the machine at its other end has gone.
+void Peers::close_when_silent(std::weak_ptr<Greeting> open)
+{
+    net_.after(10'000, [this, open] {
+        if (auto const greeting = open.lock();
+            greeting && std::exchange(greeting->has_probed, false)) {
+            close_when_silent(open);
+        } else if (greeting) {
+            strangers_.erase(greeting->number);
+            probers_.erase(greeting->number);
+        }
+    });
+}
+
+bool Peers::is_welcome(Option<Hello> const& hello)
 {
     auto const refuse = [this](Rejected what, std::string const& reason) {
         rejections_.add(what, "a connection is refused: " + reason);
-        return nullptr;
+        return false;
     };
     if (hello.is_none()) {
-        return refuse(Rejected::stranger, "it does not come from a Janus node");
+        return refuse(Rejected::stranger,
+                      "it does not come from a Janus node, or only that one has --tls");
     }
     if (hello->version != Hello{}.version) {
         return refuse(Rejected::stranger, "it speaks version " + std::to_string(hello->version) +
                                               ", this node " + std::to_string(Hello{}.version));
     }
-    if (hello->cluster.view() != self_.cluster) {
+    if (hello->cluster.view() != cluster_) {
         return refuse(Rejected::stranger, "it belongs to the cluster '" + hello->cluster.to_std() +
-                                              "', this node to '" + self_.cluster + "'");
+                                              "', this node to '" + cluster_ + "'");
     }
-    if (hello->node == self_.id) {
+    if (hello->node == self()) {
         return refuse(Rejected::itself, "it comes from this node itself; another member is listed "
-                                        "with the address '" +
-                                            self_.address + "'");
+                                        "with its address");
     }
-    Cell* const peer = known(hello->node);
-    return peer != nullptr ? peer : refuse(Rejected::stranger, "it comes from no member");
+    if (hello->to != self() || self() == 0) {
+        return false; // for who had the address before
+    }
+    // It is by its probes that a newcomer becomes known.
+    return hello->probes || known(hello->node) != nullptr ||
+           refuse(Rejected::stranger, "it comes from no member");
+}
+
+void Peers::answer_probes(Greeting& greeting, bool has_ended)
+{
+    greeting.reader.allow(FrameReader::most_of_probe);
+    std::string answers;
+    while (std::optional<Frame> const frame = greeting.reader.next()) {
+        if (Option<ProbeFrame> const probe = frame->as<ProbeFrame>()) {
+            greeting.has_probed = true;
+            answers += to_frame(answer_probe(*greeting.prober, *probe));
+        }
+    }
+    if (has_ended || greeting.reader.failed()) {
+        probers_.erase(greeting.number);
+    } else {
+        probers_.at(greeting.number)->write(answers);
+    }
 }
 
 void Peers::greet(Greeting& greeting, std::string_view piece)
@@ -135,6 +183,9 @@ void Peers::greet(Greeting& greeting, std::string_view piece)
         return;
     }
     greeting.reader.add(piece);
+    if (greeting.prober) {
+        return answer_probes(greeting, piece.empty());
+    }
     std::optional<Frame> const first = greeting.reader.next();
     if (!first && !greeting.reader.failed() && !piece.empty()) {
         return;
@@ -143,10 +194,15 @@ void Peers::greet(Greeting& greeting, std::string_view piece)
         std::move(strangers_.extract(greeting.number).mapped()));
     Option<Hello> const hello = first ? first->as<Hello>() : Option<Hello>();
     // A connection may end at any time, which is nobody's fault.
-    greeting.peer = piece.empty() ? nullptr : member_of(hello);
-    if (greeting.peer == nullptr) {
+    if (piece.empty() || !is_welcome(hello)) {
         return;
     }
+    if (hello->probes) {
+        greeting.prober = hello->node;
+        probers_[greeting.number] = std::move(*accepted);
+        return answer_probes(greeting, false);
+    }
+    greeting.peer = known(hello->node);
     post_to_peer(*greeting.peer, [accepted, number = greeting.number, hello = *hello,
                                   rest = greeting.reader.rest()](Peer& peer) {
         peer.accepted(std::move(*accepted), number, hello);

@@ -23,25 +23,30 @@ namespace janus::detail {
 
 class Peer;
 
-class Peers final : public NodeDirectory {
+class Peers {
 public:
-    struct Self {
-        std::string cluster;
-        NodeId id = 0; // of this start of the node; never 0
-        std::string address;
-    };
-
-    // Listens from now on. All three outlive it, and it outlives the runtime's actors.
-    Peers(Runtime& runtime, Net& net, Self self);
+    // The net outlives it, and it outlives the runtime's actors.
+    Peers(Runtime& runtime, Net& net, std::string cluster);
     Peers(Peers const&) = delete;
     Peers& operator=(Peers const&) = delete;
 
-    // It is a member and can be reached there.
+    // See Net.
+    std::string listen(std::string const& address);
+
+    // -- on the network's thread
+    // This node is that member from now on. To the one it was, all others are lost.
+    void begin_as(NodeId self);
+    // It is a member; with an address it knows that of this node too, and can be dialled.
     void joined(NodeId node, std::string const& address);
     // It will never come back: who waits for it is told.
     void lost(NodeId node);
+    std::function<ProbeFrame(NodeId asker, ProbeFrame const&)> answer_probe;
 
-    Self const& self() const noexcept { return self_; }
+    // Behind the messages to that cell of a grain on another node.
+    void tell(Address grain, GrainNote note);
+
+    NodeId self() const noexcept { return self_.load(); }
+    std::string const& cluster() const noexcept { return cluster_; }
     Runtime& runtime() const noexcept { return runtime_; }
     Net& net() const noexcept { return net_; }
     ExportedActors& exported() noexcept { return exported_; }
@@ -49,40 +54,46 @@ public:
     Cell& way_to(NodeId node);
     // The same for a node that a message names; null once too many were named that never joined.
     Cell* way_to_named(NodeId node);
-    NodeId home_of(Address actor) noexcept override;
+    NodeId home_of(Address actor) noexcept;
     Rejections& rejections() noexcept { return rejections_; }
     // For simulations, between turns.
     std::map<NodeId, Peer const*> all();
-    std::uint64_t new_stream() noexcept
+    // Each is given once.
+    std::uint64_t new_number() noexcept
     {
-        return next_stream_.fetch_add(1, std::memory_order_relaxed);
+        return next_number_.fetch_add(1, std::memory_order_relaxed);
     }
 
 private:
     struct Greeting;
 
     void accept(std::unique_ptr<Stream> stream);
+    void close_when_silent(std::weak_ptr<Greeting> open);
     void greet(Greeting& greeting, std::string_view piece);
-    // Null, with the reason in the log, if it is none.
-    Cell* member_of(Option<Hello> const& hello);
+    // False, with the reason in the log, if it is not.
+    bool is_welcome(Option<Hello> const& hello);
+    void answer_probes(Greeting& greeting, bool has_ended);
     // Null if it was never heard of.
     Cell* known(NodeId node);
 
     Runtime& runtime_;
     Net& net_;
-    Self const self_;
+    std::string const cluster_;
+    std::atomic<NodeId> self_{0};
     ExportedActors exported_;
     Rejections rejections_;
     // Accepted, without a hello yet; on the network's thread only.
     std::map<std::uint64_t, std::unique_ptr<Stream>> strangers_;
-    std::atomic<std::size_t> members_{0}; // that ever joined
-    std::atomic<std::uint64_t> next_stream_{1};
+    std::map<std::uint64_t, std::unique_ptr<Stream>> probers_; // of those, the ones for probes
+    std::atomic<std::uint64_t> next_number_{1};
     Lock lock_;
     struct Way {
         Cell* cell = nullptr;
         std::unique_ptr<PeerReferences> references{};
     };
     std::map<NodeId, Way> ways_;
+    std::vector<std::map<NodeId, Way>> former_ways_; // references still lead there
+    std::size_t named_ = 0;                          // ways that only a message has made
 };
 
 } // namespace janus::detail

@@ -11,35 +11,39 @@ bool Session::connect(std::unique_ptr<Stream> stream, std::uint64_t count)
     }
     stream_ = std::move(stream);
     told_ = received_;
-    for (std::string const& frame : sent_) {
-        stream_->write(frame);
-    }
+    written_ = confirmed_;
     return true;
 }
 
-void Session::send(std::string frame)
+void Session::flush()
 {
-    sent_.push_back(std::move(frame));
-    if (stream_ != nullptr) {
-        stream_->write(sent_.back());
+    if (unwritten() + to_confirm() == 0) {
+        return;
     }
-}
-
-void Session::confirm()
-{
-    if (has_news()) {
-        told_ = received_;
-        stream_->write(to_frame(Received{received_}));
+    std::size_t const end = bytes_.size();
+    if (std::exchange(told_, received_) != received_) {
+        send(Received{received_});
     }
+    stream_->write(std::string_view(bytes_).substr(std::exchange(written_, end)));
+    bytes_.resize(end);
 }
 
 bool Session::confirmed(std::uint64_t count)
 {
-    if (count < first_ || count - first_ > sent_.size()) {
+    constexpr std::size_t kept_room = std::size_t{16} << 20;
+    if (count < dropped_ + confirmed_ || count - dropped_ > bytes_.size()) {
         return false;
     }
-    sent_.erase(sent_.begin(), sent_.begin() + static_cast<std::ptrdiff_t>(count - first_));
-    first_ = count;
+    confirmed_ = count - dropped_;
+    written_ = std::max(written_, confirmed_);
+    if (confirmed_ >= unconfirmed()) {
+        bytes_.erase(0, confirmed_);
+        written_ -= confirmed_;
+        dropped_ += std::exchange(confirmed_, 0);
+    }
+    if (bytes_.empty() && bytes_.capacity() > kept_room) {
+        bytes_.shrink_to_fit();
+    }
     return true;
 }
 

@@ -1,10 +1,8 @@
 #pragma once
 // Session: the frames between this node and another one, in order and each once, over any number of
-// streams that come and go. What the other side has not confirmed is kept and sent anew. One thread
-// at a time uses it.
+// streams that come and go. What the other side has not confirmed is kept and sent anew; both count
+// in bytes. One thread at a time uses it.
 
-#include <cstdint>
-#include <deque>
 #include <memory>
 #include <string>
 
@@ -16,30 +14,36 @@ namespace janus::detail {
 
 class Session {
 public:
-    template <class F> void send(F const& frame) { send(to_frame(frame)); }
+    // Frames gather until `flush`: one write for many is what makes messages cheap.
+    template <class F> void send(F const& frame) { bytes_ += to_frame(frame); }
+    void send_message(std::string_view head, std::string_view content)
+    {
+        append_message(bytes_, head, content);
+    }
+    std::size_t unwritten() const noexcept { return stream_ ? bytes_.size() - written_ : 0; }
+    // Also confirms what has come.
+    void flush();
 
-    // Both sides have said hello; this is how many frames of ours have come. False if they can
-    // never have been so many.
+    // Both sides have said hello; this is how much of ours has come. False if it can never have
+    // been so much.
     bool connect(std::unique_ptr<Stream> stream, std::uint64_t confirmed);
     void disconnect() noexcept { stream_ = nullptr; }
     bool is_connected() const noexcept { return stream_ != nullptr; }
 
     // One of the other side's, which counts.
-    void count_received() noexcept { ++received_; }
+    void count_received(Frame const& frame) noexcept { received_ += frame.size(); }
     std::uint64_t received() const noexcept { return received_; }
-    bool has_news() const noexcept { return stream_ != nullptr && told_ != received_; }
-    // Tells the other side of those that came since the last time.
-    void confirm();
-    // False if there can never have been so many.
+    std::uint64_t to_confirm() const noexcept { return stream_ ? received_ - told_ : 0; }
+    // False if there can never have been so much.
     bool confirmed(std::uint64_t count);
-    std::size_t unconfirmed() const noexcept { return sent_.size(); }
+    std::size_t unconfirmed() const noexcept { return bytes_.size() - confirmed_; }
 
 private:
-    void send(std::string frame);
-
     std::unique_ptr<Stream> stream_;
-    std::deque<std::string> sent_; // not yet confirmed
-    std::uint64_t first_ = 0;      // the number of the first of them
+    std::string bytes_;
+    std::uint64_t dropped_ = 0; // before those
+    std::size_t confirmed_ = 0; // of those
+    std::size_t written_ = 0;
     std::uint64_t received_ = 0;
     std::uint64_t told_ = 0;
 };

@@ -10,6 +10,8 @@
 #include <janus/version.hpp>
 
 #include "program/command_line.hpp"
+#include "program/option_sources.hpp"
+#include "transport/tcp_net.hpp"
 
 namespace janus {
 
@@ -49,7 +51,8 @@ CLI::Option* add_duration(CLI::App& app, std::string const& name, Duration& targ
             return read_duration(text) ? std::string()
                                        : "'" + text + "' is no duration (like 500ms or 30s)";
         })
-        ->type_name("TIME");
+        ->type_name("TIME")
+        ->default_str(std::to_string(target.millis() / 1'000) + 's');
 }
 
 void describe(CLI::App& app, Options& options)
@@ -62,12 +65,10 @@ void describe(CLI::App& app, Options& options)
                               std::stoi(text) <= 1024;
             return fits ? std::string() : "'" + text + "' is no number from 1 to 1024";
         })
-        ->type_name("COUNT")
-        ->envname("JANUS_WORKERS");
+        ->type_name("COUNT");
     app.add_option("--store", options.store,
                    "where grains live: a file, postgresql://..., or 'memory'")
-        ->type_name("PATH")
-        ->envname("JANUS_STORE");
+        ->type_name("PATH");
     app.add_option_function<std::string>(
            "--log-level",
            [&options](std::string const& text) { options.log_level = *read_level(text); },
@@ -76,16 +77,77 @@ void describe(CLI::App& app, Options& options)
             return read_level(text) ? std::string() : "'" + text + "' is no log level";
         })
         ->type_name("LEVEL")
-        ->envname("JANUS_LOG_LEVEL");
-    app.add_flag("--observe", options.observe, "count what each actor does, for SIGUSR1 to show")
-        ->envname("JANUS_OBSERVE");
+        ->default_str("info");
+    app.add_option_function<std::string>(
+           "--log-format",
+           [&options](std::string const& text) { options.logs_json = text == "json"; },
+           "text or json")
+        ->check(CLI::IsMember({"text", "json"}).description(""))
+        ->type_name("FORM")
+        ->default_str("text");
+    app.add_flag("--observe", options.observe, "count what each actor does, for SIGUSR1 to show");
     add_duration(app, "--stuck-after", options.stuck_after,
-                 "replace a worker that makes no progress for so long (30s)")
-        ->envname("JANUS_STUCK_AFTER");
-    add_duration(app, "--shutdown", options.shutdown, "how long an actor may take to stop (5s)")
-        ->envname("JANUS_SHUTDOWN");
+                 "replace a worker that makes no progress for so long");
+    add_duration(app, "--shutdown", options.shutdown, "how long an actor may take to stop");
     app.footer("Options end at the first other argument or at '--'; what follows belongs to the\n"
-               "program. Each option has an environment form, such as JANUS_WORKERS.");
+               "program. Each option has an environment form, such as JANUS_LOG_LEVEL, and\n"
+               "a key in janus.toml, such as log_level.");
+}
+
+void describe_cluster(CLI::App& app, ClusterOptions& cluster)
+{
+    auto const add_address = [&](char const* name, std::string& target, char const* help) {
+        app.add_option(name, target, help)
+            ->type_name("HOST:PORT")
+            ->check([](std::string const& text) {
+                return detail::split_address(text).second.empty()
+                           ? "'" + text + "' is no address (like 10.0.0.5:7470 or [::]:7470)"
+                           : std::string();
+            });
+    };
+    app.option_defaults()->group("Cluster");
+    app.add_option("--cluster", cluster.name,
+                   "nodes with this name and the same store find each other")
+        ->type_name("NAME");
+    app.add_flag("--serve", cluster.serve, "host grains, and do not run main");
+    app.add_option("--node", cluster.node, "this node's name (the host's and a number)")
+        ->type_name("NAME");
+    app.add_option("--zone", cluster.zone, "shown beside it")->type_name("NAME");
+    add_address("--listen", cluster.listen, "for other nodes (127.0.0.1:0; PostgreSQL: [::]:7470)");
+    add_address("--advertise", cluster.advertise, "where they reach this one");
+    add_address("--admin", cluster.admin, "for /livez, /readyz and /metrics");
+    app.add_option("--tls", cluster.tls, "with ca.pem, node.pem and node.key")->type_name("FOLDER");
+    app.add_flag("--insecure", cluster.insecure, "do without, although other machines can connect");
+    app.add_option_function<std::string>(
+           "--offers",
+           [&cluster](std::string const& text) { cluster.offers = String(text).split(","); },
+           "what @requires may ask for, with commas")
+        ->type_name("NAMES");
+    add_duration(app, "--drain", cluster.drain, "how long grains may take to move away at the end");
+    add_duration(app, "--drain-delay", cluster.drain_delay,
+                 "how long to go on after /readyz turned false");
+    add_duration(app, "--store-patience", cluster.store_patience,
+                 "how long to serve without the store");
+    app.option_defaults()->group("Options");
+}
+
+void check_together(CLI::App const& app, ClusterOptions const& cluster)
+{
+    for (CLI::Option const* const option : app.get_options()) {
+        if (cluster.name.empty() && option->get_group() == "Cluster" && option->count() != 0) {
+            throw CLI::ValidationError(option->get_name(), "needs --cluster NAME");
+        }
+    }
+    if (cluster.insecure && !cluster.tls.empty()) {
+        throw CLI::ValidationError("--insecure", "contradicts --tls; give one of them");
+    }
+    if (cluster.drain_delay > cluster.drain) {
+        throw CLI::ValidationError("--drain-delay", "is part of --drain, and must be shorter");
+    }
+    if (cluster.store_patience < seconds(5)) {
+        throw CLI::ValidationError("--store-patience",
+                                   "must be at least 5s; a node beats once a second");
+    }
 }
 
 // How many of the arguments are the runtime's, `--` not included.
@@ -103,13 +165,14 @@ std::size_t options_end(CLI::App const& app, std::vector<std::string> const& arg
     return arguments.size();
 }
 
-[[noreturn]] void leave(CLI::App const& app, std::string const& program, CLI::Error const& error)
+[[noreturn]] void leave(CLI::App const& app, std::string const& program, CLI::Error const& error,
+                        std::string const& origin)
 {
     if (error.get_exit_code() == 0) {
         std::exit(app.exit(error, std::cout, std::cerr));
     }
     std::vector<std::string> const unknown = app.remaining();
-    std::string const text = unknown.empty() ? std::string(error.what())
+    std::string const text = unknown.empty() ? error.what() + origin
                                              : "unknown option '" + unknown.front() +
                                                    "' (the program's own arguments follow '--')";
     std::cerr << program << ": " << text << "\nTry '" << program << " --help' for the options.\n";
@@ -143,6 +206,8 @@ Options detail::read_command_line(int argc, char const* const* argv, std::string
     CLI::App app("A Janus program.", options.program);
     app.get_formatter()->column_width(26);
     describe(app, options);
+    describe_cluster(app, options.cluster);
+    detail::OptionSources sources(app);
     describe_more(app);
 
     std::vector<std::string> const all(argv + (argc > 0 ? 1 : 0), argv + argc);
@@ -153,10 +218,13 @@ Options detail::read_command_line(int argc, char const* const* argv, std::string
         options.arguments.push(String(all[i]));
     }
     try {
+        sources.complete(own);
         std::reverse(own.begin(), own.end());
         app.parse(std::move(own));
+        sources.print_if_asked();
+        check_together(app, options.cluster);
     } catch (CLI::Error const& error) {
-        leave(app, options.program, error);
+        leave(app, options.program, error, sources.origin_of(error.what()));
     }
     return options;
 }

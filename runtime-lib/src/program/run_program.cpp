@@ -5,6 +5,7 @@
 #include <new>
 #include <string>
 
+#include <janus/cluster.hpp>
 #include <janus/log.hpp>
 #include <janus/store.hpp>
 #include <janus/values/panic.hpp>
@@ -51,6 +52,13 @@ bool has_given_up(std::exception_ptr const& failure)
     }
 }
 
+Task<std::int64_t> serve()
+{
+    Running running;
+    co_await running;
+    co_return 0;
+}
+
 int exit_status(std::int64_t code)
 {
     return static_cast<int>(code & 0xFF);
@@ -86,7 +94,7 @@ int run_main(int argc, char const* const* argv, std::string_view name,
             system.node().grains().store();
         }
         try {
-            code = run(system);
+            code = options.cluster.serve ? system.run(&serve) : run(system);
         } catch (...) {
             std::exception_ptr const failure = std::current_exception();
             if (!system.runtime().must_cancel_main() || !has_given_up(failure)) {
@@ -101,6 +109,9 @@ int run_main(int argc, char const* const* argv, std::string_view name,
             std::_Exit(exit_status(code));
         }
     } catch (StoreError const& error) {
+        eprintln(options.program, ": ", error.what());
+        code = 2;
+    } catch (ClusterError const& error) {
         eprintln(options.program, ": ", error.what());
         code = 2;
     }

@@ -242,9 +242,9 @@ void describe_simulation(CLI::App& app, SimSettings& settings)
         ->type_name("COUNT")
         ->check(CLI::Range(1, 64))
         ->group(group);
-    app.add_option(
-           "--faults", settings.faults,
-           "all, none, or some of yield,wake,late,sleep,store,refuse,net,crash,freeze (none)")
+    app.add_option("--faults", settings.faults,
+                   "all, none, or some of yield,wake,late,sleep,store,refuse,net,crash,freeze,"
+                   "move,drain,partition (none)")
         ->type_name("KINDS")
         ->check([](std::string const& text) { return FaultKinds::problem_with(text); })
         ->group(group);

@@ -23,16 +23,16 @@ std::string broken_protocol(Peers& node)
 
 std::string kept_for(NodeId other, Peer::Open const& open)
 {
-    if (open.frames + open.calls + open.watching + open.watched + open.links == 0) {
+    if (open.bytes + open.calls + open.watching + open.watched + open.links == 0) {
         return {};
     }
-    return fmt::format("{} frames, {} calls, {} monitors and {} links are left for node {}",
-                       open.frames, open.calls, open.watching + open.watched, open.links, other);
+    return fmt::format("{} bytes, {} calls, {} monitors and {} links are left for node {}",
+                       open.bytes, open.calls, open.watching + open.watched, open.links, other);
 }
 
 std::string disagreement(NodeId other, Peer::Open const& here, Peer::Open const& there)
 {
-    bool const has_arrived = here.frames + there.frames == 0;
+    bool const has_arrived = here.bytes + there.bytes == 0;
     if (!has_arrived || (here.calls == there.callers && here.watching == there.watched)) {
         return {};
     }
@@ -45,11 +45,12 @@ std::string unbalanced_pair(Peers& node, std::span<Peers* const> nodes)
     std::string found;
     for (auto const& [id, peer] : node.all()) {
         auto const other = std::find_if(nodes.begin(), nodes.end(),
-                                        [id = id](Peers* one) { return one->self().id == id; });
+                                        [id = id](Peers* one) { return one->self() == id; });
         if (!peer->is_member()) {
             found = kept_for(id, peer->open());
         } else if (other != nodes.end()) {
-            found = disagreement(id, peer->open(), (*other)->all().at(node.self().id)->open());
+            Peer const* const back = (*other)->all()[node.self()];
+            found = back && back->is_member() ? disagreement(id, peer->open(), back->open()) : "";
         }
         if (!found.empty()) {
             break;
@@ -92,7 +93,7 @@ std::string forgotten_monitor(Peers& node)
 
 std::string on_node(Peers const& node, std::string const& violation)
 {
-    return fmt::format("node {}: {}", node.self().id, violation);
+    return fmt::format("node {}: {}", node.self(), violation);
 }
 
 } // namespace

@@ -61,11 +61,13 @@ void SimExecutor::ready(Runnable& runnable) noexcept
 
 void SimExecutor::freeze(std::size_t node)
 {
+    timeline_.freeze(node);
     frozen_.try_emplace(node, order_.remove(node));
 }
 
 void SimExecutor::thaw(std::size_t node)
 {
+    timeline_.thaw(node);
     if (auto const frozen = frozen_.extract(node)) {
         for (Cell* const cell : frozen.mapped()) {
             order_.add(*cell, node);
@@ -195,8 +197,7 @@ bool SimExecutor::others_are_idle(Scheduler const& asking) noexcept
     if (nodes_.size() < 2) {
         return true;
     }
-    return is_quiet() && timeline_.is_quiet() &&
-           std::all_of(nodes_.begin(), nodes_.end(), [&](Runtime* node) {
+    return is_quiet() && std::all_of(nodes_.begin(), nodes_.end(), [&](Runtime* node) {
                return node == nullptr || node == &asking || node->is_idle();
            });
 }
@@ -205,7 +206,7 @@ bool SimExecutor::check_idle() noexcept
 {
     bool woke = false;
     for (Runtime* const node : nodes_) {
-        woke = (node != nullptr && node->check_idle()) || woke;
+        woke = (node != nullptr && node->is_idle_wanted() && node->check_idle()) || woke;
     }
     return woke;
 }
@@ -260,7 +261,10 @@ bool SimExecutor::run_until(bool (*done)(void*), void* context, std::int64_t due
             end_program();
             continue;
         }
-        if (let_time_pass(due_nanoseconds)) {
+        // Nodes probe each other for ever.
+        bool const is_hopeless = nodes_.size() > 1 && now / 3'000'000 > limits_.milliseconds &&
+                                 due_nanoseconds - now > limits_.milliseconds * 1'000'000;
+        if (!is_hopeless && let_time_pass(due_nanoseconds)) {
             continue;
         }
         // Nothing will ever happen: the moment to end a program that waits for its end.

@@ -6,7 +6,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::array<std::pair<std::string_view, bool FaultKinds::*>, 9> words{
+constexpr std::array<std::pair<std::string_view, bool FaultKinds::*>, 12> words{
     {{"yield", &FaultKinds::yield},
      {"wake", &FaultKinds::wake},
      {"late", &FaultKinds::late},
@@ -15,7 +15,10 @@ constexpr std::array<std::pair<std::string_view, bool FaultKinds::*>, 9> words{
      {"refuse", &FaultKinds::refuse},
      {"net", &FaultKinds::net},
      {"crash", &FaultKinds::crash},
-     {"freeze", &FaultKinds::freeze}}};
+     {"freeze", &FaultKinds::freeze},
+     {"move", &FaultKinds::move},
+     {"drain", &FaultKinds::drain},
+     {"partition", &FaultKinds::partition}}};
 
 // Small seeds that follow each other make much the same first numbers; these do not.
 std::uint64_t scattered(std::uint64_t seed)
@@ -46,7 +49,8 @@ FaultKinds FaultKinds::named(std::string_view list)
     for (std::string_view const word : words_of(list)) {
         for (auto const& [known, kind] : words) {
             named.*kind = named.*kind || word == known ||
-                          (word == "all" && known != "refuse" && known != "crash");
+                          (word == "all" && known != "refuse" && known != "crash" &&
+                           known != "drain" && known != "partition");
         }
     }
     return named;
@@ -77,7 +81,7 @@ FaultKinds FaultKinds::chosen_by(std::uint64_t seed) const
     FaultKinds chosen = *this;
     for (auto const& [known, kind] : words) {
         bool const armed = random.next() >> 62 == 0;
-        chosen.*kind = this->*kind && armed;
+        chosen.*kind = this->*kind && (armed || always);
     }
     return chosen;
 }
@@ -98,11 +102,9 @@ bool SimFaults::strikes(Site site) noexcept
         return kinds_.store && chance(8);
     case Site::commit_refused:
         return kinds_.refuse && chance(8);
-    case Site::bug_answers_twice:
-    case Site::bug_forgets_monitor:
+    default:
         return kinds_.planted == site && chance(4);
     }
-    return false;
 }
 
 void SimFaults::later(std::function<void()> call)

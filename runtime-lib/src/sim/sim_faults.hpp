@@ -20,24 +20,28 @@ namespace janus::detail {
 
 // The kinds one may ask for, with the words for them on a command line.
 struct FaultKinds {
-    bool yield = false;  // turns end early
-    bool wake = false;   // actors are woken for nothing
-    bool late = false;   // timers fire up to 10 ms late
-    bool sleep = false;  // grains are put away as soon as they have nothing to do
-    bool store = false;  // writes take time, and the store does not say whether they were done
-    bool refuse = false; // writes are refused
-    bool net = false;    // links between nodes are cut for a while, and connections end
-    bool crash = false;  // nodes end, but for the first
-    bool freeze = false; // nodes stand still for a while
+    bool yield = false;     // turns end early
+    bool wake = false;      // actors are woken for nothing
+    bool late = false;      // timers fire up to 10 ms late
+    bool sleep = false;     // grains are put away as soon as they have nothing to do
+    bool store = false;     // writes take time, and the store does not say whether they were done
+    bool refuse = false;    // writes are refused
+    bool net = false;       // links between nodes are cut for a while, and connections end
+    bool crash = false;     // nodes end, but for the first
+    bool freeze = false;    // nodes stand still for a while
+    bool move = false;      // grains move to other nodes
+    bool drain = false;     // nodes leave in order, and others come
+    bool partition = false; // for so long that nodes are declared dead; also from the store
     // For tests of the simulator: a bug that strikes now and then, whatever the seed.
     std::optional<Faults::Site> planted;
+    bool always = false;
 
     // `all`, `none` or some of the words with commas between. `all` leaves out
-    // `refuse` and `crash`, which a program must expect.
+    // `refuse`, `crash`, `drain` and `partition`, which a program must expect.
     static FaultKinds named(std::string_view list);
     // Empty if the list can be read.
     static std::string problem_with(std::string_view list);
-    // A quarter of the seeds have a kind.
+    // A quarter of the seeds have a kind, unless it is `always`.
     FaultKinds chosen_by(std::uint64_t seed) const;
 };
 

@@ -26,7 +26,7 @@ public:
         auto const in = in_; // the reader may close this stream
         network_.deliver(*in);
     }
-    void write(std::string bytes) override { network_.write(out_, bytes); }
+    void write(std::string_view bytes) override { network_.write(out_, bytes); }
 
 private:
     SimNetwork& network_;
@@ -38,16 +38,21 @@ class SimNetwork::NodeNet final : public Net {
 public:
     NodeNet(SimNetwork& network, std::size_t node) : network_(network), node_(node) {}
 
-    void listen(std::string const& address,
-                std::function<void(std::unique_ptr<Stream>)> accepted) override
+    std::string listen(std::string const& address, Accepted accepted) override
     {
         network_.listeners_.insert_or_assign(address, std::pair{node_, std::move(accepted)});
+        return address;
     }
-    void connect(std::string const& address,
-                 std::function<void(std::unique_ptr<Stream>)> connected) override
+    void connect(std::string const& address, Net::Connected connected) override
     {
         network_.connect(node_, address, std::move(connected));
     }
+    void after(std::int64_t milliseconds, std::function<void()> call) override
+    {
+        network_.timeline_.at(network_.timeline_.now() + milliseconds * 1'000'000, node_,
+                              std::move(call));
+    }
+    void stop() override { network_.close(node_, false); }
 
 private:
     SimNetwork& network_;
@@ -66,19 +71,18 @@ std::int64_t SimNetwork::delay()
     return 20'000 + static_cast<std::int64_t>(random_.next() % longest); // nanoseconds
 }
 
-void SimNetwork::connect(std::size_t from, std::string const& address,
-                         std::function<void(std::unique_ptr<Stream>)> connected)
+void SimNetwork::connect(std::size_t from, std::string const& address, Net::Connected connected)
 {
-    auto const answer = [this, from, connected](std::shared_ptr<std::unique_ptr<Stream>> stream) {
+    auto const answer = [this, from, connected](std::shared_ptr<std::unique_ptr<Stream>> stream,
+                                                bool is_refused = false) {
         timeline_.at(timeline_.now() + delay(), from,
-                     [connected, stream] { connected(std::move(*stream)); });
+                     [=] { connected(std::move(*stream), is_refused); });
     };
     auto const listener = listeners_.find(address);
     std::size_t const to = listener == listeners_.end() ? from : listener->second.first;
-    bool const reaches =
-        listener != listeners_.end() && !cut_.contains({from, to}) && !cut_.contains({to, from});
-    if (!reaches) {
-        return answer(std::make_shared<std::unique_ptr<Stream>>());
+    bool const reaches = listener != listeners_.end() && passes(from, to) && passes(to, from);
+    if (!reaches || !listener->second.second) {
+        return answer(std::make_shared<std::unique_ptr<Stream>>(), reaches);
     }
     auto const there = std::make_shared<Pipe>(Pipe{from, to});
     auto const back = std::make_shared<Pipe>(Pipe{to, from});
@@ -125,7 +129,7 @@ void SimNetwork::send(std::shared_ptr<Pipe> const& pipe, std::string piece)
 
 void SimNetwork::deliver(Pipe& pipe)
 {
-    while (pipe.reader && !pipe.waiting.empty() && !cut_.contains({pipe.from, pipe.to})) {
+    while (pipe.reader && !pipe.waiting.empty() && passes(pipe.from, pipe.to)) {
         std::string const piece = std::move(pipe.waiting.front());
         pipe.waiting.erase(pipe.waiting.begin());
         // The reader may close the stream, and with it end itself.
@@ -134,13 +138,13 @@ void SimNetwork::deliver(Pipe& pipe)
     }
 }
 
-void SimNetwork::heal()
+void SimNetwork::heal(std::size_t from)
 {
-    cut_.clear();
-    auto const pipes = pipes_;
-    for (std::weak_ptr<Pipe> const& each : pipes) {
+    std::erase_if(cut_,
+                  [from](auto link) { return from == Timeline::nobody || link.first == from; });
+    for (std::weak_ptr<Pipe> const& each : pipes_) {
         if (std::shared_ptr<Pipe> const pipe = each.lock()) {
-            deliver(*pipe);
+            timeline_.at(timeline_.now(), pipe->to, [this, pipe] { deliver(*pipe); });
         }
     }
 }
@@ -155,9 +159,16 @@ void SimNetwork::reset()
     }
 }
 
-void SimNetwork::close(std::size_t node)
+void SimNetwork::close(std::size_t node, bool is_silent)
 {
-    std::erase_if(listeners_, [node](auto const& one) { return one.second.first == node; });
+    for (auto& [address, listener] : listeners_) {
+        if (listener.first == node) {
+            listener.second = nullptr;
+        }
+    }
+    if (is_silent) {
+        silent_.insert(node);
+    }
     timeline_.forget(node);
 }
 

@@ -29,11 +29,12 @@ public:
 
     // In one direction.
     void cut(std::size_t from, std::size_t to) { cut_.emplace(from, to); }
-    void heal();
+    // The links from one node, or from all.
+    void heal(std::size_t from = Timeline::nobody);
     // Ends all streams; what is on its way is lost.
     void reset();
-    // Its streams end at their other side.
-    void close(std::size_t node);
+    // Its streams end at their other side, unless its machine has gone too.
+    void close(std::size_t node, bool is_silent);
     // Each connection has two.
     std::size_t open_streams() const noexcept { return open_streams_; }
 
@@ -51,21 +52,24 @@ private:
         bool broken = false; // what was on its way is lost
     };
 
+    bool passes(std::size_t from, std::size_t to) const
+    {
+        return !cut_.contains({from, to}) && !silent_.contains(from);
+    }
     std::int64_t delay();
     void write(std::shared_ptr<Pipe> const& pipe, std::string_view bytes);
     void end(std::shared_ptr<Pipe> const& pipe);
     void send(std::shared_ptr<Pipe> const& pipe, std::string piece);
     void deliver(Pipe& pipe);
-    void connect(std::size_t from, std::string const& address,
-                 std::function<void(std::unique_ptr<Stream>)> connected);
+    void connect(std::size_t from, std::string const& address, Net::Connected connected);
 
     Timeline& timeline_;
     SeededRandom random_;
     std::size_t open_streams_ = 0;
-    std::map<std::string, std::pair<std::size_t, std::function<void(std::unique_ptr<Stream>)>>>
-        listeners_;
+    std::map<std::string, std::pair<std::size_t, Net::Accepted>> listeners_;
     std::vector<std::weak_ptr<Pipe>> pipes_;
     std::set<std::pair<std::size_t, std::size_t>> cut_;
+    std::set<std::size_t> silent_;
 };
 
 } // namespace janus::detail

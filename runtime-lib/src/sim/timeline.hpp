@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -16,16 +17,21 @@ namespace janus::detail {
 class Timeline {
 public:
     static constexpr std::size_t nobody = SIZE_MAX;
+    static constexpr std::size_t trouble = SIZE_MAX - 1; // what is done to the nodes
 
     explicit Timeline(ManualClock& clock) : clock_(clock) {}
 
     std::int64_t now() const noexcept { return clock_.boot_nanoseconds(); }
     void at(std::int64_t nanoseconds, std::size_t node, std::function<void()> call)
     {
-        calls_.emplace(nanoseconds, Entry{node, std::move(call)});
+        if (!forgotten_.contains(node)) {
+            calls_.emplace(nanoseconds, Entry{node, std::move(call)});
+        }
     }
     void forget(std::size_t node)
     {
+        thaw(node);
+        forgotten_.insert(node);
         // What a call holds may plan further ones when it is destroyed.
         std::vector<std::function<void()>> forgotten;
         for (auto call = calls_.begin(); call != calls_.end();) {
@@ -37,11 +43,15 @@ public:
             }
         }
     }
-    // Nothing is on its way to a node.
-    bool is_quiet() const
+    // Its calls wait meanwhile, and then come before all others.
+    void freeze(std::size_t node) { frozen_[node]; }
+    void thaw(std::size_t node)
     {
-        return std::all_of(calls_.begin(), calls_.end(),
-                           [](auto const& call) { return call.second.node == nobody; });
+        if (auto const frozen = frozen_.extract(node)) {
+            for (Entry& entry : frozen.mapped()) {
+                calls_.emplace(0, std::move(entry));
+            }
+        }
     }
     // INT64_MAX if there is none.
     std::int64_t next() const noexcept
@@ -52,7 +62,11 @@ public:
     {
         while (next() <= now()) {
             auto const first = calls_.extract(calls_.begin());
-            first.mapped().call();
+            if (auto const frozen = frozen_.find(first.mapped().node); frozen != frozen_.end()) {
+                frozen->second.push_back(std::move(first.mapped()));
+            } else {
+                first.mapped().call();
+            }
         }
     }
 
@@ -63,7 +77,9 @@ private:
     };
 
     ManualClock& clock_;
+    std::set<std::size_t> forgotten_;
     std::multimap<std::int64_t, Entry> calls_;
+    std::map<std::size_t, std::vector<Entry>> frozen_;
 };
 
 } // namespace janus::detail

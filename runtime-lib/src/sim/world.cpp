@@ -1,116 +1,158 @@
 #include "sim/world.hpp"
 
-#include <string>
-#include <utility>
-
+#include "node/cluster_member.hpp"
 #include "node/node.hpp"
 #include "sim/invariants.hpp"
+#include "sim/trouble.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-NodeId id_of(std::size_t number) noexcept
-{
-    return number + 1;
-}
-
-std::string address_of_node(std::size_t number)
-{
-    return "node " + std::to_string(number + 1);
-}
-
-} // namespace
-
-struct World::Member {
-    SeededRandom random;
-    SimFaults faults;
-    MemoryFileSystem files;
-    std::unique_ptr<Stores> stores;
-    std::unique_ptr<Net> net;
-    ModelPlacement placement;
-    std::unique_ptr<ActorSystem> system; // null once it has crashed
-    Peers* peers = nullptr;
-
-    Member(std::size_t number, std::uint64_t seed, Timeline& timeline, FaultKinds const& kinds,
-           ModelPlacement::Hosts& hosts)
-        : random(seed * 2 + 3 + number * 0x9E37), faults(timeline, seed, kinds, number),
-          placement(hosts, number)
-    {}
-};
-
-namespace {
-
-class ModelStores final : public Stores {
+// Off by up to 1 %, and by up to ten minutes.
+class DriftingClock final : public Clock {
 public:
-    ModelStores(MemoryRows& model, std::size_t node) : model_(model), node_(node) {}
-    std::unique_ptr<Store> open(std::string const&, std::string const&) override
+    DriftingClock(Clock& truth, std::uint64_t seed)
+        : truth_(truth), drift_(static_cast<std::int64_t>(mixed(seed) % 21) - 10)
+    {}
+    std::int64_t boot_nanoseconds() noexcept override
     {
-        return model_.open(id_of(node_));
+        return truth_.boot_nanoseconds() / 1'000 * (1'000 + drift_);
+    }
+    std::int64_t wall_nanoseconds() noexcept override
+    {
+        return truth_.wall_nanoseconds() + drift_ * 60'000'000'000;
     }
 
 private:
-    MemoryRows& model_;
-    std::size_t const node_;
+    Clock& truth_;
+    std::int64_t const drift_;
 };
 
 } // namespace
+
+struct World::Machine {
+    SeededRandom random;
+    SimFaults faults;
+    DriftingClock clock; // of its membership
+    MemoryFileSystem files;
+    std::unique_ptr<Stores> stores;
+    std::unique_ptr<Net> net;
+    std::unique_ptr<ActorSystem> system; // null once it has crashed
+    ClusterMember* member = nullptr;
+
+    Machine(World& world, std::size_t number)
+        : random(world.seed_ * 2 + 3 + number * 0x9E37),
+          faults(world.timeline_, world.seed_, world.settings_.faults, number),
+          clock(world.clock_, world.seed_ * 64 + number)
+    {}
+};
 
 World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, SimEvents& events,
              ManualClock& clock)
     : seed_(seed), settings_(std::move(settings)), log_(log), output_(output), clock_(clock),
       executor_(clock, seed, settings_.faults, settings_.limits, &events),
-      timeline_(executor_.timeline()), random_(mixed(seed + 0xC1)),
-      network_(timeline_, mixed(seed + 0x7E7))
+      timeline_(executor_.timeline()), network_(timeline_, mixed(seed + 0x7E7)),
+      store_(timeline_, mixed(seed + 0x570))
 {
+    store_.violated = [this](std::string what) { note(std::move(what)); };
+    store_.exchanged = [this] { check_members(); };
+    store_.failing_exchange = settings_.failing_exchange;
     for (std::size_t i = 0; i < settings_.nodes; ++i) {
-        start_node();
+        start_another();
     }
     if (settings_.nodes > 1) {
-        plan_trouble();
+        note(run_until_whole() ? "" : "the nodes have not found each other");
+        plan_trouble(*this, settings_.faults.chosen_by(seed_), mixed(seed + 0xC1));
     }
 }
 
-// It ends after a while, so that a run comes to rest.
-void World::plan_trouble()
+World::~World()
 {
-    constexpr std::uint64_t trouble_ends = 30'000'000'000; // nanoseconds
-    FaultKinds const kinds = settings_.faults.chosen_by(seed_);
-    auto const plan = [&](void (World::*trouble)()) {
-        for (std::uint64_t i = random_.next() % 16; i > 0; --i) {
-            // Most runs are short.
-            std::uint64_t const longest = trouble_ends >> random_.next() % 12;
-            timeline_.at(static_cast<std::int64_t>(random_.next() % longest), Timeline::nobody,
-                         [this, trouble] { (this->*trouble)(); });
+    stop();
+    // What is on its way holds streams, and those the network.
+    for (std::size_t i = nodes_.size(); i-- > 0;) {
+        timeline_.forget(i);
+        nodes_[i]->system = nullptr;
+    }
+}
+
+std::size_t World::start_another()
+{
+    std::size_t const number = nodes_.size();
+    Machine& made = *nodes_.emplace_back(std::make_unique<Machine>(*this, number));
+    Options options = settings_.options;
+    if (settings_.nodes > 1) {
+        made.stores = store_.open(number);
+        made.net = network_.open(number);
+        options.cluster.name = "sim";
+        options.cluster.node = options.cluster.listen = "node-" + std::to_string(number + 1);
+    }
+    made.system = std::make_unique<ActorSystem>(
+        options, Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults, &output_,
+                       &made.files, made.stores.get(), made.net.get()});
+    executor_.add(made.system->runtime());
+    if (settings_.nodes > 1) {
+        made.member = &made.system->node().join(made.clock);
+    }
+    return number;
+}
+
+ActorSystem& World::node(std::size_t number)
+{
+    return *nodes_[number]->system;
+}
+
+ClusterMember& World::member(std::size_t number)
+{
+    return *nodes_[number]->member;
+}
+
+Peers& World::peers(std::size_t number)
+{
+    return member(number).peers();
+}
+
+std::vector<std::size_t> World::living() const
+{
+    std::vector<std::size_t> all;
+    for (std::size_t number = 0; number < nodes_.size(); ++number) {
+        if (nodes_[number]->system != nullptr) {
+            all.push_back(number);
         }
-    };
-    if (kinds.net) {
-        plan(&World::cut_for_a_while);
     }
-    if (kinds.crash) {
-        plan(&World::crash_one);
-    }
-    if (kinds.freeze) {
-        plan(&World::freeze_one);
-    }
+    return all;
 }
 
-void World::cut_for_a_while()
+std::vector<Peers*> World::living_peers()
 {
-    std::size_t const from = random_.next() % nodes_.size();
-    std::size_t const to = random_.next() % nodes_.size();
-    if (random_.next() % 4 == 0) {
-        network_.reset();
+    std::vector<Peers*> all;
+    for (std::size_t const number : living()) {
+        all.push_back(&peers(number));
     }
-    network_.cut(from, to);
-    timeline_.at(timeline_.now() + static_cast<std::int64_t>(random_.next() % 500'000'000),
-                 Timeline::nobody, [this] { network_.heal(); });
+    return all;
 }
 
-void World::freeze_one()
+bool World::is_whole()
 {
-    std::size_t const number = random_.next() % nodes_.size();
-    freeze(number, milliseconds(static_cast<std::int64_t>(random_.next() % 500)));
+    std::vector<std::size_t> const all = living();
+    return store_.roster().count(Member::active) == all.size() &&
+           std::ranges::all_of(all, [this](std::size_t number) {
+               Placement& placement = member(number).placement();
+               return placement.lease.is_held() && !placement.is_draining &&
+                      placement.roster()->view == store_.roster().view;
+           });
+}
+
+bool World::run_until_whole()
+{
+    return executor_.run_until([](void* self) { return static_cast<World*>(self)->is_whole(); },
+                               this, timeline_.now() + seconds(300).nanoseconds());
+}
+
+void World::after(Duration time, std::function<void()> call)
+{
+    timeline_.at(timeline_.now() + time.nanoseconds(), Timeline::trouble, std::move(call));
 }
 
 void World::freeze(std::size_t number, Duration time)
@@ -122,152 +164,94 @@ void World::freeze(std::size_t number, Duration time)
 void World::heal()
 {
     network_.heal();
+    store_.heal();
     for (std::size_t number = 0; number < nodes_.size(); ++number) {
         executor_.thaw(number);
     }
 }
 
-void World::crash_one()
+void World::crash(std::size_t number, bool with_machine)
 {
-    std::size_t const number = random_.next() % nodes_.size();
-    if (number != 0 && nodes_[number]->system != nullptr) {
-        crash(number);
-        start_another();
-    }
-}
-
-World::~World()
-{
-    stop();
-    // What is on its way holds streams, and those the network.
-    for (std::size_t i = nodes_.size(); i-- > 0;) {
-        timeline_.forget(i);
-        nodes_[i]->system = nullptr;
-        timeline_.forget(i);
-    }
-}
-
-void World::start_node()
-{
-    std::size_t const number = nodes_.size();
-    Member& made = *nodes_.emplace_back(
-        std::make_unique<Member>(number, seed_, timeline_, settings_.faults, hosts_));
-    bool const is_alone = settings_.nodes == 1;
-    if (!is_alone) {
-        made.stores = std::make_unique<ModelStores>(store_, number);
-        made.net = network_.open(number);
-    }
-    made.system = std::make_unique<ActorSystem>(
-        settings_.options, Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults,
-                                 &output_, &made.files, made.stores.get(), made.net.get()});
-    executor_.add(made.system->runtime());
-    if (is_alone) {
-        return;
-    }
-    made.peers = &made.system->node().connect({"sim", id_of(number), address_of_node(number)},
-                                              made.placement);
-    for (std::size_t other = 0; other < number; ++other) {
-        Member& older = *nodes_[other];
-        if (older.system != nullptr) {
-            made.peers->joined(id_of(other), address_of_node(other));
-            made.placement.add(other, made.peers->way_to(id_of(other)));
-            older.peers->joined(id_of(number), address_of_node(number));
-            older.placement.add(number, older.peers->way_to(id_of(number)));
-        }
-    }
-}
-
-ActorSystem& World::node(std::size_t number)
-{
-    return *nodes_[number]->system;
-}
-
-void World::after(Duration time, std::function<void()> call)
-{
-    timeline_.at(timeline_.now() + time.nanoseconds(), Timeline::nobody, std::move(call));
-}
-
-Peers& World::peers(std::size_t number)
-{
-    return *nodes_[number]->peers;
-}
-
-std::size_t World::start_another()
-{
-    start_node();
-    return nodes_.size() - 1;
-}
-
-void World::crash(std::size_t number)
-{
-    Member& gone = *nodes_[number];
+    Machine& gone = *nodes_[number];
     Runtime const* const runtime = &gone.system->runtime();
-    network_.close(number);
+    network_.close(number, with_machine);
     gone.system->node().crash();
     gone.system = nullptr;
-    gone.peers = nullptr;
-    // Its end has made cells ready, and planned this and that.
-    executor_.forget(runtime);
-    timeline_.forget(number);
-    tell_of_crash(number);
+    executor_.forget(runtime); // its end has made cells ready
 }
 
-void World::tell_of_crash(std::size_t number)
+void World::drain(std::size_t number)
 {
-    for (std::size_t other = 0; other < nodes_.size(); ++other) {
-        if (nodes_[other]->system == nullptr) {
-            continue;
+    member(number).begin_draining();
+    leave_when_drained(number);
+}
+
+// As `Node::stop` does, which would block the one thread.
+void World::leave_when_drained(std::size_t number)
+{
+    timeline_.at(timeline_.now() + 10'000'000, number, [this, number] {
+        if (!member(number).is_member()) {
+            return crash(number);
         }
-        auto const after =
-            static_cast<std::int64_t>(1'000'000'000 + random_.next() % 3'000'000'000);
-        timeline_.at(timeline_.now() + after, other, [this, number, other] {
-            nodes_[other]->placement.remove(number);
-            nodes_[other]->peers->lost(id_of(number));
-            executor_.when_quiet([this] { note(violated_invariant(living())); });
-        });
+        if (member(number).has_drained() && node(number).runtime().is_idle()) {
+            member(number).begin_leaving();
+        }
+        leave_when_drained(number);
+    });
+}
+
+void World::check_members()
+{
+    for (std::size_t const number : living()) {
+        Lease const& lease = member(number).placement().lease;
+        if (lease.is_held() && !store_.roster().is_active(lease.holder())) {
+            note("a node serves that is no member");
+        }
+    }
+    if (store_.roster().count(Member::dead) != 0) {
+        executor_.when_quiet([this] { note(violated_invariant(living_peers())); });
     }
 }
 
 void World::stop()
 {
-    timeline_.forget(Timeline::nobody); // no node may crash inside its own `stop`
+    timeline_.forget(Timeline::trouble); // no node may crash inside its own `stop`
     heal();
-    for (std::unique_ptr<Member> const& member : nodes_) {
-        if (member->system != nullptr) {
-            member->system->stop();
+    if (settings_.nodes == 1) {
+        return node(0).stop();
+    }
+    for (std::size_t const number : living()) {
+        if (member(number).placement().is_draining) {
+            crash(number);
         }
     }
+    note(run_until_whole() ? "" : "after healing, the nodes do not agree on the members");
+    for (std::size_t const number : living()) {
+        node(number).node().stop_program();
+    }
+}
+
+// Each pair has a connection for messages, and one for the probes of either.
+std::string World::leak()
+{
+    std::vector<Peers*> const nodes = living_peers();
+    return network_.open_streams() > 3 * nodes.size() * (nodes.size() - 1)
+               ? "more connections are open than the nodes need"
+               : leak_after_stop(nodes);
 }
 
 void World::settle()
 {
-    std::vector<Peers*> const nodes = living();
-    if (nodes.empty()) {
+    if (settings_.nodes == 1) {
         return;
     }
     auto const is_at_rest = [](void* self) {
-        World const& world = *static_cast<World*>(self);
-        return world.executor_.is_quiet() && world.timeline_.is_quiet() &&
-               leak_after_stop(world.living()).empty();
+        World& world = *static_cast<World*>(self);
+        return world.executor_.is_quiet() && world.leak().empty();
     };
-    // Long enough to learn of a crash, and to dial again.
     executor_.run_until(is_at_rest, this, timeline_.now() + seconds(30).nanoseconds());
-    note(violated_invariant(nodes));
-    note(leak_after_stop(nodes));
-    if (network_.open_streams() > nodes.size() * (nodes.size() - 1)) {
-        note("more connections are open than there are pairs of nodes");
-    }
-}
-
-std::vector<Peers*> World::living() const
-{
-    std::vector<Peers*> all;
-    for (std::unique_ptr<Member> const& member : nodes_) {
-        if (member->peers != nullptr) {
-            all.push_back(member->peers);
-        }
-    }
-    return all;
+    note(violated_invariant(living_peers()));
+    note(leak());
 }
 
 void World::note(std::string violation)
@@ -279,12 +263,10 @@ void World::note(std::string violation)
 
 int World::exit_code()
 {
-    for (std::unique_ptr<Member> const& member : nodes_) {
-        if (member->system != nullptr && member->system->exit_code() != 0) {
-            return 1;
-        }
-    }
-    return 0;
+    return std::ranges::any_of(living(),
+                               [this](std::size_t number) { return node(number).exit_code() != 0; })
+               ? 1
+               : 0;
 }
 
 } // namespace janus::detail

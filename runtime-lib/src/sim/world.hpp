@@ -1,8 +1,7 @@
 #pragma once
 // World: the nodes of a cluster on one thread and one virtual clock, with a network and a store
-// that a simulation can disturb. The first node runs the program; the others host grains. Who is a
-// member they are told by the world, which knows. The same seed gives the same run. One thread
-// uses it.
+// that a simulation can disturb. The first node runs the program; the others host grains. They
+// join, probe and vote as real ones do. The same seed gives the same run. One thread uses it.
 
 #include <cstdint>
 #include <memory>
@@ -14,13 +13,13 @@
 #include <janus/seams.hpp>
 #include <janus/system.hpp>
 
-#include "sim/model_placement.hpp"
+#include "sim/model_store.hpp"
 #include "sim/sim_executor.hpp"
 #include "sim/sim_network.hpp"
-#include "store/memory_store.hpp"
 
 namespace janus::detail {
 
+class ClusterMember;
 class Peers;
 
 class World {
@@ -29,7 +28,8 @@ public:
         std::size_t nodes = 1;
         FaultKinds faults{};
         SimLimits limits{600'000, 50'000'000};
-        Options options{}; // of each node
+        Options options{};                  // of each node
+        std::uint64_t failing_exchange = 0; // see ModelStore
     };
 
     // Both outlive it, and get what all nodes write.
@@ -44,20 +44,29 @@ public:
     std::size_t size() const noexcept { return nodes_.size(); }
     SimExecutor& executor() noexcept { return executor_; }
     // With several nodes only.
+    ClusterMember& member(std::size_t number);
     Peers& peers(std::size_t number);
+    std::vector<std::size_t> living() const;
+    // All living nodes serve, none drains, and they know that they are the members.
+    bool is_whole();
+    // False if that takes more than five minutes.
+    bool run_until_whole();
 
     // Between two turns, after so much virtual time: the moment for what follows.
     void after(Duration time, std::function<void()> call);
-    // It ends at once; the others learn of it after a while. Another one may take its place.
-    void crash(std::size_t number);
+    // Its process ends at once, and perhaps its machine. Another one may take its place.
+    void crash(std::size_t number, bool with_machine = false);
+    // It ends when its grains have moved.
+    void drain(std::size_t number);
     std::size_t start_another();
-    // It takes no turns for so long, as if its process were stopped; it stays a member.
+    // It takes no turns for so long, as if its process were stopped.
     void freeze(std::size_t number, Duration time);
     // In one direction.
     void cut(std::size_t from, std::size_t to) { network_.cut(from, to); }
     // Ends all cuts and freezes.
     void heal();
     SimNetwork& network() noexcept { return network_; }
+    ModelStore& store() noexcept { return store_; }
 
     // Heals everything, and stops the nodes in an orderly way, the first one first.
     void stop();
@@ -69,15 +78,12 @@ public:
     int exit_code();
 
 private:
-    struct Member;
+    struct Machine;
 
-    void start_node();
-    void tell_of_crash(std::size_t number);
-    void plan_trouble();
-    void cut_for_a_while();
-    void freeze_one();
-    void crash_one();
-    std::vector<Peers*> living() const;
+    void leave_when_drained(std::size_t number);
+    void check_members();
+    std::vector<Peers*> living_peers();
+    std::string leak();
     void note(std::string violation);
 
     std::uint64_t const seed_;
@@ -87,12 +93,10 @@ private:
     ManualClock& clock_;
     SimExecutor executor_;
     Timeline& timeline_;
-    SeededRandom random_;
     SimNetwork network_;
-    MemoryRows store_;
-    ModelPlacement::Hosts hosts_;
+    ModelStore store_;
     std::string violation_;
-    std::vector<std::unique_ptr<Member>> nodes_;
+    std::vector<std::unique_ptr<Machine>> nodes_;
 };
 
 } // namespace janus::detail

@@ -22,26 +22,30 @@ public:
 
     Impostor() : net_(sim.world.network().open(8)) { sim.world.peers(0).joined(9, "nowhere"); }
 
-    static Hello hello() { return {.cluster = "sim", .node = 9, .types = message_type_digest()}; }
+    static Hello hello()
+    {
+        return {.cluster = "sim", .node = 9, .to = 1, .types = message_type_digest()};
+    }
     // On a connection of its own.
     void say(std::string const& bytes)
     {
         reader_ = FrameReader();
         is_closed = false;
-        net_->connect("node 1", [&](std::unique_ptr<Stream> made) {
+        net_->connect("node-1", [&](std::unique_ptr<Stream> made, bool) {
             stream_ = std::move(made);
             stream_->write(bytes);
             stream_->read([this](std::string_view piece) { take(piece); });
         });
-        sim.pass(janus::seconds(2));
+        sim.pass(janus::seconds(1));
     }
     // The name of the error that an ask with this frame gets.
-    std::string ask(MessageFrame frame)
+    std::string ask(MessageHead const& head)
     {
         two_nodes::Caller<std::int64_t> caller;
-        frame.content =
-            janus::Bytes(table.send(make_envelope<PortMsg>(PortMsg::Count{1, caller.reply()})));
-        say(to_frame(hello()) + to_frame(frame));
+        std::string bytes = to_frame(hello());
+        append_message(bytes, *janus::encode(head),
+                       table.send(make_envelope<PortMsg>(PortMsg::Count{1, caller.reply()})));
+        say(bytes);
         return caller.error().to_std();
     }
     ActorName exported(janus::ActorRef<PortMsg> const& actor)
@@ -102,7 +106,7 @@ TEST_CASE("strangers are turned away with the reason, which is logged once", "[w
 TEST_CASE("a node that connects to itself says so once", "[world]")
 {
     Impostor other;
-    other.sim.world.peers(0).joined(5, "node 1");
+    other.sim.world.peers(0).joined(5, "node-1");
     other.sim.pass(janus::seconds(10));
     CHECK(other.count(Rejected::itself) > 1);
     CHECK(other.logged("from this node itself") == 1);
@@ -150,6 +154,29 @@ TEST_CASE("messages to actors that ended or cannot be are answered with ActorDea
     CHECK(other.logged("to an actor that is gone") == 1);
 }
 
+TEST_CASE("no damaged byte of a conversation hurts a node, before the hello or after", "[world]")
+{
+    Impostor other;
+    ActorName const grain{0, 0, 0, "world_test.Tally",
+                          janus::Bytes(*janus::encode(std::tuple{1L}))};
+    Hello probes = Impostor::hello();
+    probes.probes = true;
+    std::string data = to_frame(Impostor::hello()) + to_frame(MailboxFrame{grain, true}) +
+                       to_frame(NoteFrame{grain, {GrainNote::subscribe, 1}}) + to_frame(Received{});
+    append_message(data, *janus::encode(MessageHead{grain, "wire_sample.PortMsg", 1, {grain}}),
+                   "\x0A");
+    for (std::string const& whole :
+         {data, to_frame(probes) + to_frame(ProbeFrame{99, janus::Bytes("x")})}) {
+        for (std::size_t at = 0; at < whole.size(); ++at) {
+            std::string damaged = whole;
+            damaged[at] = static_cast<char>(damaged[at] ^ (1 << at % 8));
+            other.say(damaged);
+        }
+    }
+    CHECK(other.count(Rejected::frame) > 0);
+    CHECK(other.sim.world.is_whole());
+}
+
 TEST_CASE("nodes that only messages name take bounded memory", "[world]")
 {
     Impostor other;
@@ -166,7 +193,8 @@ TEST_CASE("nodes that only messages name take bounded memory", "[world]")
 TEST_CASE("a node of another program is told apart before the first message", "[world]")
 {
     Impostor other;
-    other.say(to_frame(Hello{.cluster = "sim", .node = 9, .types = 1}) + to_frame(TypesFrame{}));
+    other.say(to_frame(Hello{.cluster = "sim", .node = 9, .to = 1, .types = 1}) +
+              to_frame(TypesFrame{}));
     CHECK(other.logged("1 of 'wire_sample.PortMsg': such messages to it fail") == 1);
 }
 

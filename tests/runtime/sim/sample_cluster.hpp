@@ -80,11 +80,14 @@ struct Cluster {
 
     explicit Cluster(std::uint64_t seed, std::size_t nodes = 2, std::string_view faults = "none",
                      std::optional<janus::Faults::Site> planted = {})
-        : world(seed, settings(nodes, faults, planted), log, output, events, clock)
+        : Cluster(seed, settings(nodes, faults, planted))
+    {}
+    Cluster(std::uint64_t seed, World::Settings const& made)
+        : world(seed, made, log, output, events, clock)
     {}
 
     static World::Settings settings(std::size_t nodes, std::string_view faults,
-                                    std::optional<janus::Faults::Site> planted)
+                                    std::optional<janus::Faults::Site> planted = {})
     {
         World::Settings made;
         made.nodes = nodes;
@@ -112,7 +115,7 @@ struct Cluster {
     {
         auto const actor = world.node(home).spawn<Port>(notes);
         world.peers(home).exported().add(actor.address());
-        janus::detail::Cell& way = world.peers(0).way_to(home + 1);
+        janus::detail::Cell& way = world.peers(0).way_to(world.peers(home).self());
         return janus::ActorRef<PortMsg>(
             janus::detail::Address{&way, actor.address().generation, actor.address().number});
     }

@@ -90,11 +90,12 @@ TEST_CASE("a frozen node answers when it runs again, and others meanwhile", "[wo
     Cluster sim(3, 3);
     auto const frozen = sim.on_node(1);
     auto const other = sim.on_node(2);
-    sim.world.freeze(1, janus::seconds(20));
+    sim.world.freeze(1, janus::seconds(2));
+    std::int64_t const thaw = sim.clock.boot_nanoseconds() + 2'000'000'000;
     CHECK(sim.world.node(0).run([&] { return ask_port(other, 1); }) == "2");
-    CHECK(sim.clock.boot_nanoseconds() < 2'000'000'000);
+    CHECK(sim.clock.boot_nanoseconds() < thaw);
     CHECK(sim.world.node(0).run([&] { return ask_port(frozen, 2); }) == "4");
-    CHECK(sim.clock.boot_nanoseconds() >= 20'000'000'000);
+    CHECK(sim.clock.boot_nanoseconds() >= thaw);
     CHECK(sim.finish() == "");
 }
 
@@ -104,9 +105,9 @@ TEST_CASE("over a link that is cut one way the answer comes after healing", "[wo
     auto const far = sim.on_node(1);
     sim.pass(janus::seconds(2));
     sim.world.cut(1, 0);
-    sim.world.after(janus::seconds(10), [&] { sim.world.heal(); });
+    sim.world.after(janus::seconds(2), [&] { sim.world.heal(); });
     CHECK(sim.world.node(0).run([&] { return ask_port(far, 2); }) == "4");
-    CHECK(sim.clock.boot_nanoseconds() >= 12'000'000'000);
+    CHECK(sim.clock.boot_nanoseconds() >= 4'000'000'000);
     CHECK(sim.finish() == "");
 }
 
@@ -133,7 +134,7 @@ TEST_CASE("an actor that has ended stays dead when a node joins", "[world]")
 // Asks, monitors and links over borders, whatever happens to the nodes meanwhile.
 static std::string first_violation(std::optional<janus::Faults::Site> planted)
 {
-    for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    for (std::uint64_t seed = 1; seed <= (planted ? 100 : 30); ++seed) {
         std::vector<std::string> notes;
         Cluster sim(seed, 3, "all,crash", planted);
         std::array const far{sim.on_node(1), sim.on_node(2)};

@@ -6,6 +6,7 @@
 #include "lowering/declarations/functions.hpp"
 #include "lowering/spelling/names.hpp"
 #include "lowering/values/effects.hpp"
+#include "semantics/declare/actor_annotations.hpp"
 #include "semantics/program/schema.hpp"
 
 #include <algorithm>
@@ -283,7 +284,8 @@ private:
             made_.key += (made_.key.empty() ? "" : ", ") + module_.spell_global(parameter->type);
         }
         for (std::string_view const capability : actor_.options.capabilities)
-            made_.capabilities.emplace_back(capability);
+            if (!semantics::is_software_capability(capability))
+                made_.capabilities.emplace_back(capability);
         if (actor_.options.idle_timeout_ms)
             made_.idle_timeout_ms = std::to_string(*actor_.options.idle_timeout_ms);
         made_.schema = schema_of(actor_);

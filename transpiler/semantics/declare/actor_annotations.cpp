@@ -235,6 +235,11 @@ void AnnotationReader::read(ast::Annotation const& annotation)
 
 } // namespace
 
+bool is_software_capability(std::string_view name)
+{
+    return std::ranges::count(software_capabilities, name) != 0;
+}
+
 void warn_of_misspelt_capability(Environment& environment, std::string_view name, Span span)
 {
     for (std::string_view const known : software_capabilities)

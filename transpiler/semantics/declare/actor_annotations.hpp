@@ -27,6 +27,8 @@ FieldAnnotations read_field_annotations(Environment& environment,
 /// `@requires(cap: [.a, .b])`.
 std::vector<std::string_view> read_capabilities(Environment& environment,
                                                 ast::Annotation const& annotation);
+/// Of contexts, which every node has; all others say where a grain may live.
+bool is_software_capability(std::string_view name);
 void warn_of_misspelt_capability(Environment& environment, std::string_view name, Span span);
 
 /// `@reductions(500)` or `@reductions(limit: 500)`.

@@ -14,8 +14,10 @@ extern func demonitor[M](actor: ActorRef[M]) = "janus::demonitor"
                                   actor: ActorRef[M]) -> void ! Error = "janus::register_name"
 extern func unregister(name: String) = "janus::unregister_name"
 extern func cluster.nodes() -> [String] = "janus::cluster::nodes"
-@optional extern func cluster.migrate[M](grain: ActorRef[M],
-                                         node: String) -> void ! Error = "janus::cluster::migrate"
+extern func cluster.here() -> String = "janus::cluster::here"
+@waits extern func cluster.node_of[M](actor: ActorRef[M]) -> ?String = "janus::cluster::node_of"
+@optional @waits extern func cluster.migrate[M](grain: ActorRef[M],
+    node: String) -> void ! Error = "janus::cluster::migrate"
 extern func cluster.tree() -> String = "janus::cluster::tree"
 extern func cluster.sweep(now: Timestamp) = "janus::cluster::sweep"
 extern func cluster.sweep(now_ms: i64) = "janus::cluster::sweep"

@@ -43,6 +43,7 @@ namespace detail {
 class Call;
 class CommitQueue;
 class GrainHost;
+class GrainRoute;
 class StateParts;
 enum class Moment : std::uint8_t;
 class GrainActivation;
@@ -61,6 +62,8 @@ struct GrainType {
     // The key as people write it, `("ann")`; empty if it is none of this type.
     std::string (*key_text)(std::string const& key);
     ActorKind const* kind;
+    std::span<std::string_view const> capabilities; // that its node must offer
+    bool can_move;                                  // all that it must keep is in its row
 };
 
 // The body of an activation, as the activation sees it.
@@ -116,6 +119,8 @@ public:
     void restore(Grain& grain);
     void activated();
     DeactivationReason end_reason() const;
+    // The node that it is leaving for.
+    Option<String> destination() const;
     // The fields tagged `Session.Replicated`, from one activation to the next; null if the grain
     // has slept for half an hour.
     void keep_session(std::shared_ptr<void const> fields);
@@ -147,6 +152,17 @@ public:
     // The message being handled changes no state: there is nothing to encode and compare.
     void leave_unchanged();
 
+    // -- for its route
+    // Nobody can be served: who asked learns why at once.
+    void refuse_messages(AskError const& error);
+    bool is_awake() const { return now_ != nullptr; }
+
+    GrainType const& type() const { return type_; }
+    std::string const& key() const { return key_; }
+    // As people write it: Account("ann").
+    std::string text() const;
+    // Null on a node that is alone.
+    GrainRoute* route() const { return route_.get(); }
     Cell& cell() const { return cell_; }
     std::uint32_t former_generation = 0; // the cell's, before it was the grain's
 
@@ -164,7 +180,8 @@ private:
     Moment moment_in_receive() const;
     Step settle_receive();
     Step settle_other();
-    void refuse_waiting_messages();
+    Step begin_incarnation();
+    bool may_answer();
     void load_row(std::shared_ptr<GrainLoad> load, std::size_t name);
     void report_unknown(StateReader const& reader) const;
     void release_claims();
@@ -184,6 +201,7 @@ private:
     GrainType const& type_;
     std::string const& key_;
     Cell& cell_;
+    std::unique_ptr<GrainRoute> route_;
     std::unique_ptr<Incarnation> now_;
     std::shared_ptr<CommitQueue> commits_; // while any is open, also after a crash
     std::unique_ptr<Alarm> alarm_;         // when the next reminder wakes the grain

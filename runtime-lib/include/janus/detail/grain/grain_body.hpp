@@ -172,6 +172,17 @@ private:
 
     Behaviour deactivate([[maybe_unused]] DeactivationReason reason)
     {
+        if constexpr (requires { actor_->on_migrate(String()); }) {
+            if (Option<String> const node = activation().destination()) {
+                Task<> hook = ended([&] { return actor_->on_migrate(*node); });
+                co_await hook;
+            }
+        } else if constexpr (requires { actor_->on_migrate(); }) {
+            if (activation().destination()) {
+                Task<> hook = ended([this] { return actor_->on_migrate(); });
+                co_await hook;
+            }
+        }
         if constexpr (requires { actor_->on_deactivate(reason); }) {
             Task<> hook = ended([this, reason] { return actor_->on_deactivate(reason); });
             co_await hook;
@@ -272,11 +283,31 @@ template <class T> constexpr std::span<std::string_view const> older_names_of()
     }
 }
 
+template <class T> constexpr std::span<std::string_view const> capabilities_of()
+{
+    if constexpr (requires { actor_traits<T>::requires_capabilities; }) {
+        return actor_traits<T>::requires_capabilities;
+    } else {
+        return {};
+    }
+}
+
+template <class T> constexpr bool can_move()
+{
+    if constexpr (requires { typename SessionFields<T>; }) {
+        return false;
+    } else if constexpr (requires { actor_traits<T>::persist; }) {
+        return actor_traits<T>::persist < Persist::manual;
+    } else {
+        return true;
+    }
+}
+
 template <class T>
 inline constexpr GrainType grain_type_of{
     actor_traits<T>::name,    revision_of<T>(), idle_timeout_of<T>(), persist_of<T>(),
     persist_interval_of<T>(), unknown_of<T>(),  older_names_of<T>(),  &make_grain_body<T>,
-    &key_text_of<T>,          &actor_kind<T>};
+    &key_text_of<T>,          &actor_kind<T>,   capabilities_of<T>(), can_move<T>()};
 
 // Says before `main` that the program has this type of grain. If one is durable, the store is
 // opened at the start.

@@ -1,0 +1,55 @@
+#!/usr/bin/env bash
+# demo.sh SHOP: types into three terminals that run the shop; `./dev demo cluster`.
+set -euo pipefail
+shop=$(realpath "$1")
+work=$(mktemp -d)
+trap 'jobs -p | xargs -r kill; wait; rm -rf "$work"' EXIT
+cd "$work"
+declare -A keyboard screen process
+
+tell() {
+    [[ ! -t 1 ]] || sleep 2
+    printf '\n%s\n' "$*"
+}
+
+# Up to its next prompt.
+show_screen() { # NODE
+    while read -r -t 60 -u "${screen[$1]}" line; do
+        [[ $line != "$1>" ]] || return 0
+        echo "        $line"
+    done
+    cat "$1.log" >&2 && return 1
+}
+
+start() { # NODE
+    echo "    \$ shop --cluster shop --store shop.db --node $1"
+    mkfifo "$1.in" "$1.out"
+    "$shop" --cluster shop --store shop.db --node "$1" <"$1.in" >"$1.out" 2>"$1.log" &
+    exec {into}>"$1.in" {from}<"$1.out"
+    process[$1]=$! keyboard[$1]=$into screen[$1]=$from
+    show_screen "$1"
+}
+
+on() { # NODE WORD...
+    echo "    $1> ${*:2}"
+    echo "${*:2}" >&"${keyboard[$1]}"
+    show_screen "$1"
+}
+
+echo "One program, started three times. The nodes find each other through one SQLite file."
+start a && start b && start c
+tell "A cart is a grain. It exists once, on some node, and answers to all of them."
+on a add ann apples && on b add ann pears && on c add bob bread && on a add eve eggs
+tell "Grains move while they are in use. Here are the (nodes) with their [carts]:"
+on a move ann b && on a move bob c && on a move eve a && on c show
+tell "Now node b dies without a word, and ann's cart with it."
+echo "    \$ kill -9 ${process[b]}"
+killed=${EPOCHREALTIME/[.,]/}
+{ kill -9 "${process[b]}" && wait "${process[b]}"; } 2>/dev/null || true
+on a show
+echo "It was back after $(((${EPOCHREALTIME/[.,]/} - killed) / 1000)) ms, with all that was in it."
+tell "A node that is told to end hands its grains over first, and no call fails."
+echo "    \$ kill ${process[c]}"
+kill "${process[c]}" && wait "${process[c]}"
+on a show
+tell "The program is examples/shop/main.jan. From here to many machines: docs/cluster.md."

@@ -1,0 +1,202 @@
+// The start of a grain's incarnation: from its row to its state.
+
+#include <janus/codec.hpp>
+#include <janus/detail/codec/old_state.hpp>
+#include <janus/detail/grain/grain_activation.hpp>
+#include <janus/error.hpp>
+
+#include "actor/failure.hpp"
+#include "grain/grain_host.hpp"
+#include "grain/incarnation.hpp"
+#include "message/runtime.hpp"
+
+namespace janus::detail {
+
+void GrainActivation::begin_load()
+{
+    now_->load = std::make_shared<GrainLoad>();
+    if (type_.persist == Persist::never) {
+        now_->load->result.status = StoreStatus::done;
+        now_->load->ready.store(true, std::memory_order_release);
+        return;
+    }
+    cell_.runtime->begin_pending();
+    loading_.store(true, std::memory_order_relaxed);
+    load_row(now_->load, 0);
+}
+
+// A grain that was never stored under its name may have been under an older one (`@was`). All are
+// loaded, so that no older program wakes it meanwhile.
+void GrainActivation::load_row(std::shared_ptr<GrainLoad> load, std::size_t name)
+{
+    auto loaded = [this, name, load = std::move(load)](LoadResult result) {
+        bool const stored = result.row.has_state || result.row.etag != 0;
+        bool const fails = result.status == StoreStatus::elsewhere ||
+                           (result.status != StoreStatus::done && !load->is_found);
+        if (name == 0 || fails || (stored && !load->is_found)) {
+            std::uint64_t const etag = name == 0 ? result.row.etag : 0;
+            std::uint64_t const epoch = name == 0 ? result.row.epoch : load->result.row.epoch;
+            load->result = std::move(result);
+            load->result.row.etag = etag;
+            load->result.row.epoch = epoch;
+        }
+        load->is_found = load->is_found || stored;
+        if (!fails && name < type_.older_names.size()) {
+            load_row(load, name + 1);
+            return;
+        }
+        Cell& cell = cell_;
+        load->ready.store(true, std::memory_order_release);
+        loading_.store(false,
+                       std::memory_order_release); // the activation may be gone from here on
+        wake(cell);
+        cell.runtime->end_pending();
+    };
+    std::string_view const stored_as = name == 0 ? type_.name : type_.older_names[name - 1];
+    try {
+        StoreKey const key{std::string(stored_as), key_};
+        route_ ? route_->load(key, loaded) : host_.store().load(key, loaded);
+    } catch (StoreError const& error) {
+        std::string text = error.what();
+        if (auto const end_of_cause = text.find('\n'); end_of_cause != std::string::npos) {
+            text.replace(end_of_cause, 1, ". ");
+        }
+        loaded(LoadResult{StoreStatus::unavailable, {}, 0, {std::move(text)}});
+    }
+}
+
+bool GrainActivation::is_loaded() const
+{
+    return now_->load->ready.load(std::memory_order_acquire);
+}
+
+void GrainActivation::check_loaded()
+{
+    LoadResult& result = now_->load->result;
+    if (result.status == StoreStatus::done && !now_->stored.load(result.row)) {
+        result.status = StoreStatus::unavailable;
+        result.fault = {"a stored state is damaged: it is not what was written. Restore the store "
+                        "from a backup.",
+                        true};
+    }
+    if (result.status == StoreStatus::done) {
+        now_->etag = result.row.etag;
+        now_->epoch = result.row.epoch;
+        return;
+    }
+    if (result.status == StoreStatus::elsewhere) {
+        refusal_ = AskError{AskError::ActiveElsewhere{result.owner_process}};
+        throw ActivationRefused(refusal_);
+    }
+    refusal_ = AskError{AskError::StorageFailed{false}};
+    fail_with_store(refusal_, result.fault);
+}
+
+// The host says once what the store has; a crash report for each message says no more.
+void GrainActivation::fail_with_store(AskError const& error, StoreFault const& fault)
+{
+    if (fault.text.empty()) {
+        throw EscapedError(error);
+    }
+    host_.store_trouble().begin(text(), fault);
+    throw ReportedError(error);
+}
+
+// A grain that was never stored belongs to nobody while it sleeps.
+void GrainActivation::release_claims()
+{
+    if (route_ || type_.persist == Persist::never) {
+        return;
+    }
+    if (now_->etag == 0 && (!commits_ || commits_->state() == CommitQueue::State::failed)) {
+        host_.release({std::string(type_.name), key_});
+    }
+    for (std::string_view const older : type_.older_names) {
+        host_.release({std::string(older), key_});
+    }
+}
+
+void GrainActivation::restore(Grain& grain)
+{
+    StoreRow& row = now_->load->result.row;
+    if (alarm_ && type_.persist == Persist::never) {
+        now_->reminders = std::exchange(alarm_->kept, {});
+    }
+    if (!row.has_state) {
+        return;
+    }
+    now_->stored_at = Timestamp::from_milliseconds(row.stored_at);
+    if (row.revision < type_.revision && migrate(grain, row)) {
+        return;
+    }
+    StateReader reader(std::string_view(row.bytes), type_.unknown);
+    reader.read_field(reminders_tag, now_->reminders);
+    grain.decode(reader);
+    if (reader.failed()) {
+        refusal_ = AskError{AskError::StorageFailed{false}};
+        throw EscapedError(
+            Error("StorageFailed", "the stored state of " + String(type_.name) +
+                                       " cannot be read: " + String(reader.reason())));
+    }
+    report_unknown(reader);
+    now_->unknown = reader.take_unknown();
+}
+
+// A renamed field looks like a lost one: its value is kept, but the program does not see it.
+void GrainActivation::report_unknown(StateReader const& reader) const
+{
+    if (!reader.saw_unknown()) {
+        return;
+    }
+    std::string line = "the stored state of ";
+    line += type_.name;
+    line += " has fields that the program does not know; they are kept";
+    if (reader.likely_rename().is_none()) {
+        host_.report_once(LogLevel::info, std::move(line));
+        return;
+    }
+    auto const& [place, name] = *reader.likely_rename();
+    std::string const field = (place.empty() ? "" : place + '.') + std::string(name);
+    line += ". Nothing is stored for `" + field + "`: if it had another name, write ";
+    line += "@was(\"that name\") before it";
+    host_.report_once(LogLevel::warning, std::move(line));
+}
+
+// Each step sees what the one before it made; what nobody took over is gone. False if there is no
+// step: the state must then fit as it is.
+bool GrainActivation::migrate(Grain& grain, StoreRow const& row)
+{
+    OldState old(row.bytes);
+    old.read("@reminders", now_->reminders);
+    bool stepped = false;
+    grain.adopt(old);
+    for (std::uint32_t revision = row.revision; revision < type_.revision;) {
+        std::uint32_t const next = grain.migrate(revision, old);
+        revision = next == 0 ? revision + 1 : next;
+        if (next != 0) {
+            stepped = true;
+            old.overlay(now_->encoded());
+        }
+    }
+    return stepped;
+}
+
+// The state after on_activate is the one to begin with: activation writes nothing.
+void GrainActivation::activated()
+{
+    cell_.runtime->metrics.count("activations_total", {{"type", type_.name}, {"outcome", "ok"}});
+    if (may_answer()) {
+        now_->effects.release();
+    }
+    now_->idle_since = now_milliseconds(cell_);
+    StoreRow& row = now_->load->result.row;
+    if (row.bytes.size() >= StoredState::huge && row.revision == type_.revision && !has_tasks()) {
+        now_->stored.adopt(*now_, std::move(row.bytes));
+    } else if (type_.persist != Persist::never) {
+        now_->stored.begin(*now_, row.bytes);
+    }
+    now_->load.reset();
+    tell(until_awake_);
+}
+
+} // namespace janus::detail

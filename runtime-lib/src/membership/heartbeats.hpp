@@ -1,0 +1,38 @@
+#pragma once
+// Heartbeats: the counters in the table as one node has watched them, on its own clock, in
+// milliseconds. One thread uses it.
+
+#include <map>
+
+#include "membership/roster.hpp"
+#include "store/member_table.hpp"
+
+namespace janus::detail {
+
+class Heartbeats {
+public:
+    // `after_gap`: this node has not seen the table for a while, and nobody else may have either.
+    void observe(std::vector<Heartbeat> all, std::int64_t now, bool after_gap);
+
+    std::uint64_t counter_of(NodeId node) const;
+    bool has_ended(NodeId node) const;
+    // Its counter has just been seen to rise.
+    bool is_beating(NodeId node) const;
+    // For so long that it has stopped serving by itself.
+    bool is_silent(Member const& member, std::int64_t patience) const;
+    // Of nodes that are gone.
+    std::vector<NodeId> obsolete(Roster const& roster) const;
+    std::map<NodeId, std::int64_t> loads() const;
+
+private:
+    struct Watched {
+        Heartbeat last;
+        std::int64_t still_since = 0;
+        bool has_risen = false;
+    };
+
+    std::map<NodeId, Watched> all_;
+    std::int64_t observed_ = 0;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,39 @@
+#pragma once
+// Lease: as which member, and until when, the grains of this node may answer. The network's thread
+// writes it; any thread reads.
+
+#include <atomic>
+
+#include <janus/seams.hpp>
+
+#include "message/node_directory.hpp"
+
+namespace janus::detail {
+
+class Lease {
+public:
+    explicit Lease(Clock& clock) : clock_(clock) {}
+
+    NodeId holder() const noexcept { return holder_.load(); }
+    // The time first: it may be that of the next holder.
+    bool is_held_by(NodeId member) const noexcept
+    {
+        return clock_.boot_nanoseconds() / 1'000'000 < until_.load() && holder() == member;
+    }
+    bool is_held() const noexcept { return is_held_by(holder()); }
+
+    void last_until(std::int64_t milliseconds) noexcept { until_.store(milliseconds); }
+    void revoke() noexcept { until_.store(INT64_MIN); }
+    void pass_to(NodeId member) noexcept
+    {
+        revoke();
+        holder_.store(member);
+    }
+
+private:
+    Clock& clock_;
+    std::atomic<NodeId> holder_{0};
+    std::atomic<std::int64_t> until_{INT64_MIN};
+};
+
+} // namespace janus::detail

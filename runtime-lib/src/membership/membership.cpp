@@ -1,0 +1,185 @@
+#include "membership/membership.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::int64_t beat_period = 1'000;
+
+} // namespace
+
+Membership::Membership(Settings settings, Store& store, Peers& peers, Clock& clock, Lease& lease,
+                       Listener& listener)
+    : settings_(std::move(settings)), store_(store), peers_(peers), clock_(clock), lease_(lease),
+      listener_(listener), table_(store.open_members())
+{}
+
+void Membership::start()
+{
+    peers_.answer_probe = [this](NodeId asker, ProbeFrame const& probe) {
+        return probes_->answer(asker, probe);
+    };
+    begin_as_new_member();
+    tick();
+}
+
+void Membership::begin_as_new_member()
+{
+    // First, for the store takes the end of the former number for proof of a death.
+    lease_.revoke();
+    if (self_ != 0) {
+        store_.renew_owner();
+    }
+    former_self_ = std::exchange(self_, store_.owner());
+    lease_.pass_to(self_);
+    listed_ = Probes::never;
+    probes_.reset(new Probes(*this, peers_, clock_, self_));
+    listener_.roster_changed(roster_, self_);
+}
+
+void Membership::begin_draining()
+{
+    is_draining_ = true;
+    exchange();
+}
+
+void Membership::leave()
+{
+    is_leaving_ = true;
+    reconsider();
+}
+
+void Membership::tick()
+{
+    if (listed_ != Probes::never && !roster_.is_live(self_) && !is_leaving_) {
+        begin_as_new_member();
+    }
+    probes_->tick();
+    reconsider();
+    exchange();
+    if (Metrics& metrics = peers_.runtime().metrics; metrics.is_enabled()) {
+        metrics.set("promises_missing", {}, static_cast<double>(probes_->missing().len()));
+        metrics.set("store_contact_age_seconds", {},
+                    contact_ == Probes::never ? 0 : static_cast<double>(now() - contact_) / 1e3);
+    }
+    bool const is_joining = !roster_.is_active(self_) && now() >= next_attempt_;
+    peers_.net().after(is_joining ? 20 : 250, [this] { tick(); });
+}
+
+void Membership::learn(Roster roster)
+{
+    if (roster.view <= roster_.view) {
+        return;
+    }
+    roster_ = std::move(roster);
+    if (listed_ == Probes::never && roster_.find(self_) != nullptr) {
+        listed_ = now();
+    }
+    probes_->tick();
+    listener_.roster_changed(roster_, self_);
+    reconsider();
+}
+
+bool Membership::may_promise() const
+{
+    return !is_leaving_ && roster_.is_live(self_) && (lease_.is_held() || now() - contact_ < 1'500);
+}
+
+void Membership::reconsider()
+{
+    if (is_leaving_ || !roster_.is_active(self_)) {
+        lease_.revoke();
+        return exchange();
+    }
+    bool const ignores_promises = peers_.runtime().strikes(Faults::Site::bug_serves_alone);
+    lease_.last_until(std::min(contact_ + settings_.patience,
+                               ignores_promises ? INT64_MAX : probes_->promised_until()));
+}
+
+void Membership::beat_soon()
+{
+    next_beat_ = now();
+    exchange();
+}
+
+void Membership::exchange()
+{
+    bool const is_due = now() >= next_beat_;
+    if (is_exchanging_ || (has_failed_ && !is_due)) {
+        return;
+    }
+    TableRequest request{.beats = self_, .version = version_};
+    bool const is_behind = stored_.view != roster_.view;
+    if (!is_behind && contact_ != Probes::never) {
+        propose(request);
+    }
+    if (request.document.empty() && !is_due && !is_behind) {
+        return;
+    }
+    NodeReport report = listener_.report();
+    report.unreachable = probes_->missing();
+    request.report = report.bytes();
+    request.forgotten = heartbeats_.obsolete(stored_);
+    is_exchanging_ = true;
+    // Who waits for its turn to join looks more often.
+    next_beat_ = now() + (roster_.is_active(self_) ? beat_period - 50 : beat_period / 5);
+    table_->exchange(std::move(request),
+                     [this, sent = now(), view = roster_.view](TableResult result) {
+                         peers_.net().after(0, [=, this, result = std::move(result)]() mutable {
+                             exchanged(std::move(result), sent, view);
+                             is_exchanging_ = false;
+                             reconsider();
+                             exchange();
+                         });
+                     });
+}
+
+// `view` is what this node knew when it asked.
+void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t view)
+{
+    std::optional<Roster> found = Roster::read(result.document);
+    if (!found) {
+        listener_.cannot_join("its table of members is damaged, or was written by a newer Janus\n"
+                              "Build the program with the Janus of the other nodes.");
+        result.fault = "the table of members cannot be read";
+    }
+    if (std::exchange(has_failed_, !result.fault.empty()) && !has_failed_) {
+        say(LogLevel::warning, "the store answers again");
+    }
+    if (has_failed_) {
+        peers_.runtime().metrics.count("store_errors_total", {{"kind", "members"}});
+        return say(LogLevel::error, "no heartbeat: " + result.fault);
+    }
+    if (contact_ == Probes::never && !result.warning.empty()) {
+        say(LogLevel::warning, result.warning);
+    }
+    std::uint64_t const counter = heartbeats_.counter_of(self_);
+    heartbeats_.observe(std::move(result.heartbeats), now(), sent - contact_ > 3 * beat_period);
+    bool const has_forgotten =
+        result.version < version_ || found->view < view ||
+        (found->is_active(self_) && heartbeats_.counter_of(self_) <= counter);
+    version_ = result.version;
+    stored_ = *found;
+    contact_ = sent;
+    if (has_forgotten) {
+        peers_.runtime().metrics.count("store_rollbacks_total");
+        say(LogLevel::error, "the store has lost its last writes; this node drops its grains and "
+                             "joins again. Fail over only to a synchronous standby");
+        roster_ = stored_;
+        return begin_as_new_member();
+    }
+    if (result.was_replaced) {
+        probes_->retracted(stored_);
+    }
+    learn(*std::move(found));
+    listener_.loads_changed(heartbeats_.loads());
+}
+
+void Membership::say(LogLevel level, std::string line)
+{
+    if (std::exchange(said_, line) != line) {
+        peers_.runtime().log().write(level, "cluster: " + line);
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,97 @@
+#pragma once
+// Membership: this node as a member of its cluster. Each second it beats in the table and reads it;
+// whenever the roster differs from what this node knows (a death, a vote, its own joining or
+// leaving), it proposes another by compare-and-swap. Declared dead, it joins again as a new member.
+// On the network's thread, so that busy workers do not look like death.
+
+#include <janus/store.hpp>
+
+#include "membership/heartbeats.hpp"
+#include "membership/lease.hpp"
+#include "membership/probes.hpp"
+
+namespace janus::detail {
+
+class Membership final : Probes::Owner {
+public:
+    struct Settings {
+        Member self;           // but for id and status
+        bool numbers_its_name; // with the first free number
+        std::int64_t patience; // milliseconds
+    };
+
+    class Listener {
+    public:
+        // Also when this node has become another member.
+        virtual void roster_changed(Roster const& roster, NodeId self) = 0;
+        virtual void loads_changed(std::map<NodeId, std::int64_t> loads) = 0;
+        virtual NodeReport report() = 0;
+        // A line with the reason, and one with the remedy. It goes on trying.
+        virtual void cannot_join(std::string const& why) = 0;
+
+    protected:
+        ~Listener() = default;
+    };
+
+    // All outlive it. Any thread; throws StoreError.
+    Membership(Settings settings, Store& store, Peers& peers, Clock& clock, Lease& lease,
+               Listener& listener);
+
+    void start();
+    // No more grains are placed here.
+    void begin_draining();
+    // It serves no more, and says so.
+    void leave();
+
+private:
+    Roster const& roster() const override { return roster_; }
+    void learn(Roster roster) override;
+    bool may_promise() const override;
+    void reconsider() override;
+    void beat_soon() override;
+
+    std::int64_t now() const { return clock_.boot_nanoseconds() / 1'000'000; }
+    std::int64_t wall_time() const { return clock_.wall_nanoseconds() / 1'000'000; }
+    void tick();
+    void begin_as_new_member();
+    void exchange();
+    void exchanged(TableResult result, std::int64_t sent, std::uint64_t view);
+    void say(LogLevel level, std::string line);
+
+    // -- proposals.cpp
+    void propose(TableRequest& request);
+    void remove_the_dead(Roster& next, TableRequest& request) const;
+    void vote(Roster& next);
+    void apply_to_join(Roster& next);
+    bool fits_in(Roster const& roster);
+    void finish_joining(Roster& next);
+
+    Settings const settings_;
+    Store& store_;
+    Peers& peers_;
+    Clock& clock_;
+    Lease& lease_;
+    Listener& listener_;
+
+    NodeId self_ = 0;
+    NodeId former_self_ = 0;
+    std::unique_ptr<Probes> probes_;
+    Roster roster_; // the newest that it has heard of
+    Roster stored_; // as the table last showed it
+    std::uint64_t version_ = 0;
+    Heartbeats heartbeats_;
+
+    bool is_draining_ = false;
+    bool is_leaving_ = false;
+    bool is_exchanging_ = false;
+    bool has_failed_ = false; // the last exchange
+    std::int64_t next_beat_ = Probes::never;
+    std::int64_t contact_ = Probes::never; // when the last beat was sent that succeeded
+    std::int64_t listed_ = Probes::never;  // when it first saw itself in the roster
+    std::int64_t next_attempt_ = Probes::never;
+    std::string said_; // last, in the log
+
+    std::unique_ptr<MemberTable> const table_; // last: its thread calls back
+};
+
+} // namespace janus::detail

@@ -1,0 +1,283 @@
+#include "membership/probes.hpp"
+
+#include <algorithm>
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::int64_t probe_period = 500;
+constexpr std::int64_t promise_given = 3'000;
+constexpr std::int64_t promise_counted = 2'900; // clocks may run 1 % apart
+constexpr std::int64_t recently = 1'500;
+constexpr std::int64_t removed_still_counts = 5'000; // `recently`, and then a promise
+constexpr std::int64_t between_refusals = 200;
+
+// The latest instant that more than half of them reach.
+std::int64_t of_majority(std::vector<std::int64_t> instants)
+{
+    std::ranges::sort(instants, std::greater());
+    return instants[instants.size() / 2];
+}
+
+} // namespace
+
+void Probes::follow_roster()
+{
+    Roster const& roster = owner_.roster();
+    std::erase_if(removals_, [&](std::int64_t at) { return now() - at >= removed_still_counts; });
+    std::erase_if(contacts_, [&](auto const& known) {
+        bool const is_gone = !roster.is_live(known.first);
+        if (is_gone && known.second->counts) {
+            removals_.push_back(now());
+        }
+        return is_gone;
+    });
+    for (Member const& member : roster.members) {
+        if (member.is_live() && member.id != self_ && roster.find(self_) != nullptr) {
+            Shared& contact = contacts_[member.id];
+            if (contact == nullptr) {
+                contact = std::make_shared<Contact>();
+                contact->id = member.id;
+                contact->heard = now();
+            }
+            contact->counts = contact->counts || member.status == Member::active;
+        }
+    }
+}
+
+void Probes::tick()
+{
+    follow_roster();
+    bool const was_away = now() - std::exchange(ticked_, now()) > 2 * probe_period;
+    bool const has_news = std::exchange(view_, owner_.roster().view) != owner_.roster().view;
+    bool const is_active = owner_.roster().is_active(self_);
+    for (auto const& [id, contact] : contacts_) {
+        if (was_away) { // the silence was ours
+            contact->heard = now();
+        }
+        // TCP tries ever more rarely; a new connection notices at once that the way is free.
+        if (now() - std::max(contact->heard, contact->dialled) > promise_given) {
+            contact->stream = nullptr;
+        }
+        bool const is_eager =
+            contact->heard >= contact->asked && (!is_active || contact->its_promise < now());
+        if (contact->stream == nullptr && now() - contact->dialled >= between_refusals) {
+            dial(contact);
+        } else if (has_news || is_eager || now() - contact->asked >= probe_period - 50) {
+            ask(*contact);
+        }
+    }
+}
+
+void Probes::dial(Shared const& contact)
+{
+    if (contact->stream != nullptr || std::exchange(contact->is_dialling, true)) {
+        return;
+    }
+    contact->dialled = now();
+    peers_.net().connect(owner_.roster().find(contact->id)->address.to_std(),
+                         [this, known = std::weak_ptr(contact)](auto stream, bool is_refused) {
+                             if (Shared const still = known.lock()) {
+                                 dialled(still, std::move(stream), is_refused);
+                             }
+                         });
+}
+
+void Probes::dialled(Shared const& contact, std::unique_ptr<Stream> stream, bool is_refused)
+{
+    contact->is_dialling = false;
+    if (stream != nullptr) {
+        contact->stream = std::move(stream);
+        contact->has_answered = false;
+        contact->first_refusal = contact->last_refusal = never;
+        contact->reader = FrameReader();
+        contact->reader.allow(FrameReader::most_of_probe);
+        contact->stream->write(to_frame(Hello{.cluster = String(peers_.cluster()),
+                                              .node = self_,
+                                              .to = contact->id,
+                                              .probes = true}));
+        ask(*contact);
+        contact->stream->read([this, known = std::weak_ptr(contact)](std::string_view piece) {
+            if (Shared const still = known.lock()) {
+                read(still, piece);
+            }
+        });
+    } else if (is_refused && contact->has_hung_up) {
+        contact->last_refusal = now();
+        if (contact->first_refusal == never) {
+            contact->first_refusal = now();
+        }
+        owner_.beat_soon();
+    }
+}
+
+// For a node that has this view.
+ProbeFrame Probes::frame_for(std::uint64_t view) const
+{
+    Roster const& roster = owner_.roster();
+    return {.view = roster.view, .roster = Bytes(view < roster.view ? roster.document() : "")};
+}
+
+void Probes::take_roster(ProbeFrame const& frame)
+{
+    if (frame.view > owner_.roster().view) {
+        std::optional<Roster> newer = Roster::read(frame.roster.view());
+        if (newer && newer->find(self_) != nullptr) {
+            owner_.learn(*std::move(newer));
+        }
+    }
+}
+
+void Probes::ask(Contact& contact)
+{
+    if (contact.stream != nullptr) {
+        contact.asked = now();
+        ProbeFrame probe = frame_for(contact.view);
+        probe.sent = clock_.boot_nanoseconds();
+        contact.stream->write(to_frame(probe));
+    }
+}
+
+ProbeFrame Probes::answer(NodeId asker, ProbeFrame const& probe)
+{
+    take_roster(probe);
+    ProbeFrame answer = frame_for(probe.view);
+    answer.sent = probe.sent;
+    auto const known = contacts_.find(asker);
+    if (known == contacts_.end() || probe.view != answer.view) {
+        return answer;
+    }
+    Contact& contact = *known->second;
+    answer.promises = owner_.may_promise() && !contact.has_vote && now() - contact.heard < recently;
+    if (answer.promises) {
+        contact.our_promise = now() + promise_given;
+    }
+    if (!contact.counts && contact.its_promise > now()) {
+        contact.counts = true;
+        owner_.reconsider();
+    }
+    answer.confirms = contact.counts;
+    return answer;
+}
+
+void Probes::read(Shared const& contact, std::string_view piece)
+{
+    contact->reader.add(piece);
+    while (std::optional<Frame> const frame = contact->reader.next()) {
+        if (Option<ProbeFrame> const answer = frame->as<ProbeFrame>()) {
+            take_answer(*contact, *answer);
+        }
+    }
+    if (piece.empty() || contact->reader.failed()) {
+        contact->stream = nullptr;
+        if (contact->has_answered && contacts_.contains(contact->id)) {
+            contact->has_hung_up = true;
+            dial(contact);
+            owner_.beat_soon();
+        }
+    }
+}
+
+// It counts from its question on, so who answers too late is silent.
+void Probes::take_answer(Contact& contact, ProbeFrame const& frame)
+{
+    take_roster(frame);
+    std::int64_t const nanoseconds =
+        std::clamp<std::int64_t>(frame.sent, 0, clock_.boot_nanoseconds());
+    std::int64_t const sent = nanoseconds / 1'000'000;
+    peers_.runtime().metrics.observe("probe_duration_seconds",
+                                     clock_.boot_nanoseconds() - nanoseconds);
+    contact.has_answered = true;
+    contact.has_hung_up = false;
+    contact.heard = std::max(contact.heard, sent);
+    contact.view = frame.view;
+    if (frame.view == owner_.roster().view) {
+        contact.confirmed_us = frame.confirms ? now() : contact.confirmed_us;
+        contact.its_promise = frame.promises ? sent + promise_counted : contact.its_promise;
+    }
+    owner_.reconsider();
+}
+
+// With a confirmed newcomer and without: it may be a member already, or never become one.
+std::int64_t Probes::promised_until() const
+{
+    std::vector<std::int64_t> active{INT64_MAX};
+    std::vector<std::int64_t> all{INT64_MAX};
+    for (auto const& [id, contact] : contacts_) {
+        if (owner_.roster().is_active(id)) {
+            active.push_back(contact->its_promise);
+        }
+        if (contact->counts) {
+            all.push_back(contact->its_promise);
+        }
+    }
+    return std::min(of_majority(std::move(active)), of_majority(std::move(all)));
+}
+
+bool Probes::is_confirmed() const
+{
+    return std::ranges::all_of(contacts_, [&](auto const& known) {
+        return now() - known.second->confirmed_us < recently;
+    });
+}
+
+std::size_t Probes::electorate() const
+{
+    return owner_.roster().count(Member::active) + removals_.size();
+}
+
+List<NodeId> Probes::missing() const
+{
+    List<NodeId> found;
+    for (auto const& [id, contact] : contacts_) {
+        if (contact->its_promise <= now() && contact->counts) {
+            found.push(id);
+        }
+    }
+    return found;
+}
+
+// Refusals alone prove nothing: behind a firewall that rejects, everybody looks dead.
+bool Probes::is_suspect(Contact const& contact) const
+{
+    bool const is_silent = now() - contact.heard > promise_given && now() > contact.our_promise;
+    bool const has_ended = contact.last_refusal - contact.first_refusal >= between_refusals &&
+                           now() - contact.last_refusal < 2 * probe_period;
+    return now() - ticked_ <= 2 * probe_period && (is_silent || has_ended);
+}
+
+bool Probes::is_back(Contact const& contact) const
+{
+    return !is_suspect(contact) && now() - contact.heard < 2 * probe_period;
+}
+
+bool Probes::votes_against(NodeId member, bool may_begin)
+{
+    auto const known = contacts_.find(member);
+    if (known == contacts_.end()) {
+        return false;
+    }
+    Contact& contact = *known->second;
+    contact.has_vote = contact.has_vote || (may_begin && is_suspect(contact));
+    return contact.has_vote && !is_back(contact);
+}
+
+bool Probes::must_retract() const
+{
+    return std::ranges::any_of(contacts_, [&](auto const& known) {
+        return known.second->has_vote && is_back(*known.second);
+    });
+}
+
+void Probes::retracted(Roster const& written)
+{
+    for (auto const& [id, contact] : contacts_) {
+        Member const* const member = written.find(id);
+        if (member != nullptr && member->is_live() && !member->votes.contains(self_)) {
+            contact->has_vote = false;
+        }
+    }
+}
+
+} // namespace janus::detail

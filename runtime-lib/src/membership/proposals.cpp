@@ -1,0 +1,151 @@
+// How the roster should change, for all that this member knows.
+
+#include <fmt/core.h>
+
+#include "membership/membership.hpp"
+
+namespace janus::detail {
+
+void Membership::propose(TableRequest& request)
+{
+    Roster next = stored_;
+    remove_the_dead(next, request);
+    // Anything else was decided for the view that the others have seen.
+    Member* const self = next.find(self_);
+    if (next.view != stored_.view) {
+    } else if (self == nullptr) {
+        apply_to_join(next);
+    } else if (self->is_live() && is_leaving_) {
+        next.remove(self_, Member::left, "shutdown", wall_time());
+    } else if (self->status == Member::joining) {
+        finish_joining(next);
+    } else if (self->status == Member::active && is_draining_ && !self->is_draining) {
+        self->is_draining = true;
+        ++next.view;
+    } else if (self->status == Member::active) {
+        vote(next);
+    }
+    // A vote of unknown outcome may still land, until the version has changed.
+    if (next != stored_ || (next.is_active(self_) && probes_->must_retract())) {
+        request.document = next.document();
+    }
+}
+
+// Anybody may say so, even a newcomer.
+void Membership::remove_the_dead(Roster& next, TableRequest& request) const
+{
+    for (Member const& member : stored_.members) {
+        if (!member.is_live() || member.id == self_) {
+            continue;
+        }
+        bool const had_our_socket =
+            !member.socket.is_empty() && member.socket == settings_.self.socket;
+        if (had_our_socket || member.id == former_self_ || heartbeats_.has_ended(member.id)) {
+            next.remove(member.id, Member::dead, "proof", wall_time());
+        } else if (request.silent == 0 && heartbeats_.is_silent(member, next.settings.patience)) {
+            request.silent = member.id;
+            request.silent_counter = heartbeats_.counter_of(member.id);
+            next.remove(member.id, Member::dead, "silence", wall_time());
+        }
+    }
+}
+
+void Membership::vote(Roster& next)
+{
+    // Without the store a vote could not be taken back.
+    bool const may_begin = now() - contact_ < 2'000;
+    for (Member& member : next.members) {
+        bool const is_against = probes_->votes_against(member.id, may_begin);
+        if (is_against != member.votes.contains(self_)) {
+            member.votes = member.votes.filter([this](NodeId voter) { return voter != self_; });
+            if (is_against) {
+                member.votes.push(self_);
+            }
+        }
+        if (is_against &&
+            static_cast<std::size_t>(member.votes.len()) * 2 >= probes_->electorate()) {
+            return next.remove(member.id, Member::dead, "votes", wall_time());
+        }
+    }
+}
+
+// One newcomer at a time.
+void Membership::apply_to_join(Roster& next)
+{
+    if (is_leaving_ || listed_ != Probes::never || now() < next_attempt_ || !fits_in(next) ||
+        next.count(Member::joining) != 0) {
+        return;
+    }
+    Member self = settings_.self;
+    self.id = self_;
+    self.joined_at = wall_time();
+    for (int number = 1; settings_.numbers_its_name; ++number) {
+        self.name = String(fmt::format("{}-{}", settings_.self.name.view(), number));
+        if (next.named(self.name.view()) == nullptr) {
+            break;
+        }
+    }
+    next.settings.name = String(peers_.cluster());
+    next.settings.patience = settings_.patience;
+    next.members.push_back(std::move(self));
+    ++next.view;
+}
+
+// A member that is in the way may be dead; only one that beats is a reason to give up.
+bool Membership::fits_in(Roster const& roster)
+{
+    bool fits = true;
+    for (Member const& member : roster.members) {
+        std::string why;
+        if (!member.is_live()) {
+            continue;
+        } else if (roster.settings.name.view() != peers_.cluster()) {
+            why = "its store is used by the cluster '" + roster.settings.name.to_std() +
+                  "'\nCheck --cluster, or give each cluster a store of its own.";
+        } else if (roster.settings.patience != settings_.patience) {
+            why = fmt::format("its members have --store-patience {}ms\nGive this node the same.",
+                              roster.settings.patience);
+        } else if (roster.count(Member::active) >= Roster::most_members) {
+            why = "it has 64 members, and more are not possible\nDrain one first.";
+        } else if (!settings_.numbers_its_name && member.name == settings_.self.name) {
+            why = "it has a node '" + member.name.to_std() + "'\nChoose another name with --node.";
+        } else if (member.address == settings_.self.address) {
+            why = "node '" + member.name.to_std() + "' has the address " + member.address.to_std() +
+                  "\nSay with --advertise where this one is reached.";
+        } else {
+            continue;
+        }
+        if (heartbeats_.is_beating(member.id)) {
+            listener_.cannot_join(why);
+        } else if (fits) {
+            say(LogLevel::info,
+                "waiting to see whether node '" + member.name.to_std() + "' still runs");
+        }
+        fits = false;
+    }
+    return fits;
+}
+
+void Membership::finish_joining(Roster& next)
+{
+    if (probes_->is_confirmed()) {
+        next.find(self_)->status = Member::active;
+        ++next.view;
+    } else if (now() - listed_ > 10'000) { // others may try meanwhile
+        std::string names;
+        for (NodeId const id : probes_->missing()) {
+            names += fmt::format(" '{}' at {}", next.find(id)->name.view(),
+                                 next.find(id)->address.view());
+        }
+        say(LogLevel::warning,
+            fmt::format(
+                "cannot join yet: no contact both ways between {} and{}. Check --advertise, "
+                "--tls and firewalls; for a node that is gone, `janusc cluster evict`",
+                settings_.self.address.view(), names.empty() ? " the others" : names));
+        next_attempt_ =
+            now() + 5'000 + static_cast<std::int64_t>(peers_.runtime().random().next() % 10'000);
+        next.remove(self_, Member::left, "unconfirmed", wall_time());
+    }
+}
+
+} // namespace janus::detail

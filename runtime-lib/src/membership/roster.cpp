@@ -1,0 +1,128 @@
+#include "membership/roster.hpp"
+
+#include <algorithm>
+
+#include <janus/codec.hpp>
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::uint32_t roster_format = 1;
+using Document = std::tuple<std::uint32_t, std::uint64_t, ClusterSettings, List<Member>>;
+
+} // namespace
+
+std::string_view Member::status_text() const
+{
+    constexpr std::array texts{"joining", "active", "left", "dead"};
+    return status == active && is_draining ? "draining"
+                                           : texts[std::min<std::size_t>(status, dead)];
+}
+
+std::uint32_t Member::revision_of(std::string_view type) const
+{
+    for (auto const& [known, revision] : types) {
+        if (known.view() == type) {
+            return revision;
+        }
+    }
+    return 0;
+}
+
+std::optional<Roster> Roster::read(std::string_view document)
+{
+    Option<Document> const found = document.empty() ? Document() : decode<Document>(document);
+    if (found.is_none() || std::get<0>(*found) > roster_format) {
+        return std::nullopt;
+    }
+    auto const& [format, its_view, its_settings, all] = *found;
+    return Roster{its_view, its_settings, {all.begin(), all.end()}};
+}
+
+std::string Roster::document() const
+{
+    List<Member> all;
+    for (Member const& member : members) {
+        all.push(member);
+    }
+    return encode(Document(roster_format, view, settings, all)).unwrap();
+}
+
+Member const* Roster::find(NodeId id) const
+{
+    auto const found = std::ranges::find(members, id, &Member::id);
+    return found == members.end() ? nullptr : &*found;
+}
+
+Member* Roster::find(NodeId id)
+{
+    return const_cast<Member*>(std::as_const(*this).find(id));
+}
+
+Member const* Roster::named(std::string_view name) const
+{
+    auto const found = std::ranges::find_if(
+        members, [&](Member const& one) { return one.is_live() && one.name.view() == name; });
+    return found == members.end() ? nullptr : &*found;
+}
+
+bool Roster::is_live(NodeId id) const
+{
+    Member const* const member = find(id);
+    return member != nullptr && member->is_live();
+}
+
+bool Roster::is_active(NodeId id) const
+{
+    Member const* const member = find(id);
+    return member != nullptr && member->status == Member::active;
+}
+
+std::size_t Roster::count(Member::Status status) const
+{
+    return static_cast<std::size_t>(std::ranges::count(members, status, &Member::status));
+}
+
+void Roster::remove(NodeId id, Member::Status status, String reason, std::int64_t now)
+{
+    ++view;
+    for (Member& member : members) {
+        member.votes = member.votes.filter([id](NodeId voter) { return voter != id; });
+    }
+    // The dead are remembered apart from those that left: one of them may only be frozen.
+    if (count(status) >= most_members) {
+        members.erase(std::ranges::min_element(members, {}, [status](Member const& member) {
+            return std::pair(member.status != status, member.ended_at);
+        }));
+    }
+    Member& gone = *find(id);
+    gone.status = status;
+    gone.reason = std::move(reason);
+    gone.ended_at = now;
+    gone.socket = {};
+    gone.types = {};
+    gone.votes = {};
+}
+
+NodeReport NodeReport::read(std::string_view bytes)
+{
+    Option<NodeReport> const found = decode<NodeReport>(bytes);
+    return found ? *found : NodeReport();
+}
+
+std::string NodeReport::bytes() const
+{
+    return encode(*this).unwrap();
+}
+
+std::int64_t NodeReport::load() const
+{
+    std::int64_t sum = 0;
+    for (auto const& [type, count] : grains) {
+        sum += count;
+    }
+    return sum;
+}
+
+} // namespace janus::detail

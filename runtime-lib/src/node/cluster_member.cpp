@@ -1,0 +1,242 @@
+#include "node/cluster_member.hpp"
+
+#include <fmt/core.h>
+
+#include "peer/peer.hpp"
+#include "seams/machine.hpp"
+#include "transport/tcp_net.hpp"
+#include "transport/tls_net.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Only where the machine can tell for sure; all else is believed.
+std::set<std::string> verified_offers(List<String> const& said)
+{
+    std::set<std::string> offers = found_capabilities();
+    for (String const& offer : said) {
+        if (offers.insert(offer.to_std()).second && (offer == "ssd" || offer == "gpu")) {
+            throw ClusterError("this machine has no " + offer.to_std() +
+                               "\nLeave it out of --offers.");
+        }
+    }
+    return offers;
+}
+
+} // namespace
+
+ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host)
+    : options_(options), runtime_(host.runtime()), clock_(clock),
+      tcp_(net == nullptr ? open_tcp_net() : nullptr),
+      tls_(net != nullptr || options.cluster.tls.empty()
+               ? nullptr
+               : open_tls_net(*tcp_, {options.cluster.tls, options.cluster.name,
+                                      [this](auto line) {
+                                          peers_.rejections().add(Rejected::stranger, line);
+                                      }})),
+      net_(tls_   ? *tls_
+           : tcp_ ? *tcp_
+                  : *net),
+      lease_(clock), peers_(runtime_, net_, options.cluster.name), placement_(host, peers_, lease_),
+      balancer_(placement_)
+{}
+
+ClusterMember::~ClusterMember() = default;
+
+Member ClusterMember::describe_self()
+{
+    ClusterOptions const& given = options_.cluster;
+    bool const is_on_one_machine = options_.store.find("://") == std::string::npos;
+    std::string const bound = peers_.listen(!given.listen.empty() ? given.listen
+                                            : is_on_one_machine   ? "127.0.0.1:0"
+                                                                  : "[::]:7470");
+    Member self;
+    self.name = String(given.node.empty() ? host_name() : given.node);
+    self.zone = String(given.zone);
+    self.address = String(bound);
+    std::set<std::string> offers;
+    if (tcp_ != nullptr) {
+        if (!is_loopback(bound) && tls_ == nullptr && !given.insecure) {
+            throw ClusterError(
+                "anybody who reaches " + bound +
+                " could act as a node\n"
+                "Give --tls FOLDER (see `janusc cert`), --listen 127.0.0.1:0 for one "
+                "machine, or --insecure.");
+        }
+        std::string const network = network_identity();
+        self.socket = String(network.empty() ? "" : network + ' ' + bound);
+        self.address = String(given.advertise.empty() ? reachable_address(bound) : given.advertise);
+        offers = verified_offers(given.offers);
+    }
+    for (GrainType const* const type : program_grain_types()) {
+        // A simulated machine has everything.
+        if (std::ranges::all_of(type->capabilities, [&](std::string_view capability) {
+                return tcp_ == nullptr || offers.contains(std::string(capability));
+            })) {
+            self.types.push({String(type->name), type->revision});
+        }
+    }
+    return self;
+}
+
+void ClusterMember::start()
+{
+    ClusterOptions const& given = options_.cluster;
+    Store& store = placement_.host.store();
+    if (!given.admin.empty()) {
+        admin_ = std::make_unique<AdminServer>(tcp_ ? *tcp_ : net_, given.admin, runtime_,
+                                               [this] { return obstacle(); });
+    }
+    membership_.reset(
+        new Membership({describe_self(), given.node.empty(), given.store_patience.millis()}, store,
+                       peers_, clock_, lease_, *this));
+    net_.after(0, [this] {
+        membership_->start();
+        balancer_.start();
+    });
+}
+
+void ClusterMember::wait_until_joined()
+{
+    while (!runtime_.block_until([this] { return lease_.is_held(); },
+                                 runtime_.elapsed_milliseconds() + 2)) {
+        LockGuard const guard(lock_);
+        if (!refusal_.empty()) {
+            throw ClusterError("cannot join the cluster '" + peers_.cluster() + "': " + refusal_);
+        }
+    }
+    notify_service_manager("READY=1");
+}
+
+void ClusterMember::cannot_join(std::string const& why)
+{
+    LockGuard const guard(lock_);
+    if (std::exchange(refusal_, why) != why && !name_.is_empty()) {
+        runtime_.log().write(LogLevel::error, "cluster: cannot join again: " + why);
+    }
+}
+
+void ClusterMember::request_end()
+{
+    if (!is_ending_.exchange(true)) {
+        net_.after(options_.cluster.drain_delay.millis(), [this] { runtime_.request_end(); });
+    }
+}
+
+void ClusterMember::begin_draining()
+{
+    notify_service_manager("STOPPING=1");
+    is_ending_ = true;
+    placement_.is_draining = true;
+    net_.after(0, [this] {
+        membership_->begin_draining();
+        balancer_.drain([this] { has_drained_ = true; });
+    });
+}
+
+void ClusterMember::begin_leaving()
+{
+    net_.after(0, [this] { membership_->leave(); });
+}
+
+void ClusterMember::disconnect()
+{
+    net_.stop();
+    lease_.revoke();
+}
+
+String ClusterMember::name()
+{
+    LockGuard const guard(lock_);
+    return name_;
+}
+
+bool ClusterMember::has_room(Address actor, bool is_strict) noexcept
+{
+    return static_cast<Peer*>(actor.cell->body)->has_room(actor, is_strict);
+}
+
+std::string ClusterMember::obstacle()
+{
+    return is_ending_         ? "draining"
+           : lease_.is_held() ? ""
+           : is_member()
+               ? "no contact with more than half of the members, or for long with the store"
+               : "not a member";
+}
+
+// Peers hear of a member before routes do, which then send to it.
+void ClusterMember::roster_changed(Roster const& roster, NodeId self)
+{
+    if (peers_.self() != self) {
+        peers_.begin_as(self);
+        placement_.host.wake_all();
+    }
+    auto const before = placement_.roster();
+    for (Member const& member : before->members) {
+        if (member.is_live() && !roster.is_live(member.id) && member.id != self) {
+            peers_.lost(member.id);
+        }
+    }
+    for (Member const& member : roster.members) {
+        if (member.id == self) {
+            LockGuard const guard(lock_);
+            name_ = member.name;
+        } else if (member.is_live()) {
+            // Only then does each know the other.
+            bool const may_dial = roster.is_active(self) && member.status == Member::active;
+            peers_.joined(member.id, may_dial ? member.address.to_std() : "");
+        }
+        Member const* const known = before->find(member.id);
+        if (known != nullptr ? known->status_text() != member.status_text() : member.is_live()) {
+            announce(member);
+        }
+    }
+    placement_.set_roster(roster);
+    balancer_.obey(roster.settings);
+    if (roster.is_active(self) && roster.find(self)->is_draining) {
+        request_end();
+    }
+    runtime_.metrics.set("view_version", {}, static_cast<double>(roster.view));
+    for (std::string_view const status : {"joining", "active", "draining"}) {
+        auto const count = std::ranges::count(roster.members, status, &Member::status_text);
+        runtime_.metrics.set("members", {{"status", status}}, static_cast<double>(count));
+    }
+}
+
+void ClusterMember::announce(Member const& member)
+{
+    std::string const who = fmt::format(
+        "cluster: {} '{}'", member.id == peers_.self() ? "this node" : "node", member.name.view());
+    // In a simulation the usual would only hide what the program says.
+    LogLevel const usual = tcp_ != nullptr ? LogLevel::info : LogLevel::debug;
+    if (member.status == Member::dead) {
+        runtime_.metrics.count("evictions_total", {{"reason", member.reason.view()}});
+        runtime_.log().write(LogLevel::warning,
+                             who + " is declared dead by " + member.reason.to_std());
+    } else if (member.status == Member::left) {
+        runtime_.log().write(usual, who + " has left");
+    } else if (member.status == Member::active) {
+        runtime_.log().write(
+            usual,
+            who + (member.is_draining ? " is draining" : " is up at " + member.address.to_std()));
+    }
+}
+
+void ClusterMember::loads_changed(std::map<NodeId, std::int64_t> loads)
+{
+    placement_.set_loads(std::move(loads));
+}
+
+NodeReport ClusterMember::report()
+{
+    NodeReport report;
+    for (auto const& [type, count] : placement_.counts()) {
+        report.grains.push({String(type), count});
+        runtime_.metrics.set("grains", {{"type", type}}, static_cast<double>(count));
+    }
+    return report;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,71 @@
+#pragma once
+// ClusterMember: what a node has only under `--cluster`, put together: network, peers, membership
+// and placement. It outlives the node's runtime. Any thread but the network's.
+
+#include <janus/options.hpp>
+
+#include "membership/membership.hpp"
+#include "node/admin_server.hpp"
+#include "placement/balancer.hpp"
+
+namespace janus::detail {
+
+class ClusterMember final : public NodeDirectory, Membership::Listener {
+public:
+    // A null `net` is the real one. Leases are counted on `clock`. Throws ClusterError.
+    ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host);
+    ~ClusterMember();
+
+    // Listens and applies to join. Throws ClusterError and StoreError.
+    void start();
+    // Blocks until it serves. Throws ClusterError if it does not fit in.
+    void wait_until_joined();
+
+    // It is not ready any more; after --drain-delay the program is told to end.
+    void request_end();
+    // Its grains move to other nodes.
+    void begin_draining();
+    bool has_drained() const noexcept { return has_drained_; }
+    void begin_leaving();
+    // Before the runtime's threads end.
+    void disconnect();
+
+    bool is_member() { return placement_.roster()->is_live(lease_.holder()); }
+    String name();
+    Peers& peers() noexcept { return peers_; }
+    Placement& placement() noexcept { return placement_; }
+
+    NodeId home_of(Address actor) noexcept override { return peers_.home_of(actor); }
+    bool has_room(Address actor, bool is_strict) noexcept override;
+
+private:
+    void roster_changed(Roster const& roster, NodeId self) override;
+    void loads_changed(std::map<NodeId, std::int64_t> loads) override;
+    NodeReport report() override;
+    void cannot_join(std::string const& why) override;
+
+    Member describe_self();
+    void announce(Member const& member);
+    std::string obstacle();
+
+    Options const& options_;
+    Runtime& runtime_;
+    Clock& clock_;
+    std::unique_ptr<Net> const tcp_; // unless it was given a net
+    std::unique_ptr<Net> const tls_;
+    Net& net_;
+    Lease lease_;
+    Peers peers_;
+    Placement placement_;
+    Balancer balancer_;
+    std::unique_ptr<AdminServer> admin_;
+    std::unique_ptr<Membership> membership_;
+
+    std::atomic<bool> is_ending_{false};
+    std::atomic<bool> has_drained_{false};
+    Lock lock_;
+    String name_;
+    std::string refusal_;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,109 @@
+// What a program may ask about nodes, and `cluster.migrate`.
+
+#include <janus/cluster.hpp>
+#include <janus/spawn.hpp>
+
+#include "node/cluster_member.hpp"
+#include "placement/route.hpp"
+
+namespace janus {
+
+namespace detail {
+
+namespace {
+
+// Null on a node that is alone.
+ClusterMember* own_member()
+{
+    return static_cast<ClusterMember*>(current_runtime().nodes);
+}
+
+// 0 if nobody knows.
+Task<NodeId> host_of_grain(Address grain)
+{
+    Reply<NodeId> const reply = Reply<NodeId>::create();
+    post_to_route(grain, [reply](Route& route) { route.find_host(reply); });
+    auto waiting = reply.wait();
+    Result<NodeId> const host = co_await waiting;
+    co_return host.is_ok() ? *host : 0;
+}
+
+// Why it cannot be; null if it may.
+char const* obstacle_to_move(Placement& placement, Address grain, Member const* target)
+{
+    if (target == nullptr || target->status != Member::active) {
+        return "unknown_node";
+    }
+    if (!grain.is_grain()) {
+        return "cannot_move";
+    }
+    auto const types = program_grain_types();
+    GrainType const& type =
+        **std::ranges::find(types, placement.host.name_of(grain.generation).type, &GrainType::name);
+    return !type.can_move                        ? "cannot_move"
+           : target->revision_of(type.name) == 0 ? "not_capable"
+           : target->is_draining                 ? "busy"
+                                                 : nullptr;
+}
+
+} // namespace
+
+Task<Option<String>> node_of(Address actor)
+{
+    ClusterMember* const member = own_member();
+    if (member == nullptr) {
+        co_return cluster::here();
+    }
+    NodeId node = member->home_of(actor);
+    if (actor.is_grain()) {
+        auto finding = host_of_grain(actor);
+        node = co_await finding;
+    }
+    auto const roster = member->placement().roster();
+    co_return roster->is_live(node) ? Option<String>(roster->find(node)->name) : none;
+}
+
+Task<Result<void, Error>> migrate(Address grain, String node)
+{
+    using Outcome = Result<void, Error>;
+    ClusterMember* const member = own_member();
+    if (member == nullptr) {
+        co_return node == cluster::here() ? Outcome(Unit{}) : Outcome(Error("unknown_node"));
+    }
+    auto const roster = member->placement().roster();
+    Member const* const target = roster->named(node.view());
+    if (char const* const obstacle = obstacle_to_move(member->placement(), grain, target)) {
+        co_return Error(String(std::string_view(obstacle)));
+    }
+    member->placement().host.tell(grain, {.kind = GrainNote::move, .node = target->id});
+    if (grain == own_address()) {
+        co_return Unit{};
+    }
+    auto finding = host_of_grain(grain);
+    NodeId const host = co_await finding;
+    co_return host == target->id ? Outcome(Unit{}) : Outcome(Error("busy"));
+}
+
+} // namespace detail
+
+String cluster::here()
+{
+    return detail::own_member() != nullptr ? detail::own_member()->name() : "local";
+}
+
+List<String> cluster::nodes()
+{
+    if (detail::own_member() == nullptr) {
+        return {here()};
+    }
+    List<String> names;
+    auto const roster = detail::own_member()->placement().roster();
+    for (detail::Member const& member : roster->members) {
+        if (member.status == detail::Member::active) {
+            names.push(member.name);
+        }
+    }
+    return names;
+}
+
+} // namespace janus

@@ -1,0 +1,70 @@
+// A full mailbox on another node makes its senders wait as one on this node does, and so does a
+// connection that is behind. What is on its way meanwhile still goes in.
+
+#include <janus/detail/message/actor_kind.hpp>
+
+#include "message/backpressure.hpp"
+#include "peer/peer.hpp"
+
+namespace janus::detail {
+
+bool Peer::has_room(Address to, bool is_strict) noexcept
+{
+    constexpr std::size_t window = std::size_t{4} << 20;
+    constexpr std::size_t most_queued = std::size_t{64} << 20;
+    if (unconfirmed_.load() >= (is_strict ? most_queued : window) ||
+        (!is_strict && MailboxLimits().are_exceeded_by(cell().backlog.load()))) {
+        return false;
+    }
+    if (!has_full_there_.load()) {
+        return true;
+    }
+    LockGuard const guard(full_lock_);
+    return std::ranges::find(full_there_, to) == full_there_.end();
+}
+
+void Peer::set_full_there(Address actor, bool is_full)
+{
+    LockGuard const guard(full_lock_);
+    std::erase(full_there_, actor);
+    if (is_full) {
+        full_there_.push_back(actor);
+    }
+    has_full_there_.store(!full_there_.empty());
+}
+
+// Until the other node has all, this one is not idle.
+void Peer::show_unconfirmed()
+{
+    std::size_t const now = session_.unconfirmed();
+    std::size_t const before = unconfirmed_.exchange(now);
+    if (before == 0 && now != 0) {
+        cell().runtime->begin_pending();
+    } else if (before != 0 && now == 0) {
+        cell().runtime->end_pending();
+    }
+}
+
+void Peer::report_full(Address actor, ActorName const& name)
+{
+    if (std::ranges::find(full_here_, actor, &Full::actor) == full_here_.end()) {
+        full_here_.push_back({actor, name});
+        cell().runtime->add_waiting_sender(*actor.cell, cell());
+        session_.send(MailboxFrame{name, true});
+    }
+}
+
+void Peer::report_room()
+{
+    std::erase_if(full_here_, [this](Full const& full) {
+        bool const is_over = has_capacity(full.actor);
+        if (is_over) {
+            session_.send(MailboxFrame{full.name, false});
+        } else if (!full.actor.cell->backpressure.load()) {
+            cell().runtime->add_waiting_sender(*full.actor.cell, cell());
+        }
+        return is_over;
+    });
+}
+
+} // namespace janus::detail

@@ -1,0 +1,55 @@
+#include "peer/remote_chain.hpp"
+
+#include <janus/detail/message/actor_kind.hpp>
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::int64_t longest_chain = 64; // a longer cycle ends by its time-out
+
+// It has a waiter only on that one's own node, where a request to it will end up.
+struct RemoteLink final : AnswerSlot {
+    static void destroy(AnswerSlot* slot) noexcept { delete static_cast<RemoteLink*>(slot); }
+    static constexpr AnswerOperations own_operations{nullptr, &destroy, false};
+
+    explicit RemoteLink(ActorName caller) : AnswerSlot(own_operations), name(std::move(caller)) {}
+    ActorName const name;
+};
+
+} // namespace
+
+List<ActorName> export_callers(AnswerSlot const& request, ReferenceTable& table)
+{
+    List<ActorName> callers;
+    for (AnswerSlot const* link = &request;
+         link != nullptr && !link->is_answered() && callers.len() < longest_chain;
+         link = link->parent) {
+        if (link->operations == &RemoteLink::own_operations) {
+            callers.push(static_cast<RemoteLink const*>(link)->name);
+        } else if (link->waiter != nullptr && link->waiter->kind.load()->protocols != nullptr) {
+            if (Address const caller = address_of(*link->waiter);
+                caller.generation == link->waiter_generation) {
+                ActorName name = table.export_actor(caller);
+                name.node = table.this_node();
+                callers.push(std::move(name));
+            }
+        }
+    }
+    return callers;
+}
+
+void import_callers(AnswerSlot& request, List<ActorName> const& callers, ReferenceTable& table)
+{
+    for (std::int64_t i = std::min(callers.len(), longest_chain); i-- > 0;) {
+        auto* const link = new RemoteLink(callers[i]);
+        if (link->name.node == table.this_node()) {
+            Address const caller = table.import_actor(link->name, {});
+            link->waiter = caller.cell;
+            link->waiter_generation = caller.generation;
+        }
+        link->parent = std::exchange(request.parent, link);
+    }
+}
+
+} // namespace janus::detail

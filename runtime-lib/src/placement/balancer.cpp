@@ -1,0 +1,114 @@
+#include "placement/balancer.hpp"
+
+#include <janus/grain.hpp>
+
+#include "actor/extras.hpp"
+#include "placement/route.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Of the things that only one node need do.
+bool is_oldest(Roster const& roster, NodeId self)
+{
+    auto const oldest = std::ranges::find(roster.members, Member::active, &Member::status);
+    return oldest != roster.members.end() && oldest->id == self;
+}
+
+} // namespace
+
+void Balancer::each_second()
+{
+    placement_.peers.net().after(1'000, [this] { each_second(); });
+    if (!placement_.lease.is_held() || placement_.is_draining || placement_.host.is_stopping()) {
+        return;
+    }
+    auto const roster = placement_.roster();
+    if (is_oldest(*roster, placement_.lease.holder()) && listing_.use_count() == 1) {
+        wake_overdue();
+    }
+    if (++seconds_ % 10 == 0 && !roster->settings.is_frozen) {
+        fill_another(*roster);
+    }
+}
+
+void Balancer::drain(std::function<void()> done)
+{
+    constexpr long most_moves = 256; // as many as share a transaction
+    auto counts = placement_.counts();
+    bool const has_more = std::ranges::any_of(program_grain_types(), [&](GrainType const* type) {
+        return counts[type->name] != 0 && placement_.has_another(*type);
+    });
+    if (!has_more && moves_.use_count() == 1) {
+        return done();
+    }
+    auto const room = static_cast<std::size_t>(std::max(most_moves - moves_.use_count(), 0L));
+    for (Address const grain : placement_.hosted(cursor_, has_more ? room : 0)) {
+        post_to_route(grain, [&placement = placement_, token = moves_](Route& route) {
+            route.begin({placement.choose_another(route.grain().type()), "drain", token});
+        });
+    }
+    placement_.peers.net().after(5, [this, done] { drain(done); });
+}
+
+// By 2 % of this node's grains, until the other has 80 % of the mean.
+void Balancer::fill_another(Roster const& roster)
+{
+    auto loads = placement_.loads();
+    std::int64_t const own = loads[placement_.lease.holder()];
+    std::erase_if(loads, [&](auto const& load) {
+        return !roster.is_active(load.first) || roster.find(load.first)->is_draining;
+    });
+    std::int64_t sum = 0;
+    for (auto const& [node, load] : loads) {
+        sum += load;
+    }
+    for (auto const& [node, load] : loads) {
+        auto const nodes = std::ssize(loads);
+        if (load * nodes * 5 >= sum * 4 || own * nodes <= sum || own - load < 10) {
+            continue;
+        }
+        for (Address const grain :
+             placement_.hosted(cursor_, static_cast<std::size_t>(own / 50 + 1))) {
+            post_to_route(grain, [target = node](Route& route) {
+                // Nobody has asked for this move, so it must cost the grain nothing.
+                if (route.grain().type().can_move &&
+                    route.grain().cell().extras->timers.are_over()) {
+                    route.begin({target, "fill"});
+                }
+            });
+        }
+    }
+}
+
+void Balancer::wake_overdue()
+{
+    std::int64_t const now = placement_.host.runtime().clock().wall_nanoseconds() / 1'000'000;
+    placement_.host.store().due(now - 1'000, 4'096, [this, token = listing_](ListResult found) {
+        if (found.keys.empty()) {
+            return;
+        }
+        placement_.peers.net().after(0, [this, keys = std::move(found.keys)] {
+            for (StoreKey const& key : keys) {
+                wake_grain_up(placement_.host.find(key.type, key.key, {}));
+            }
+        });
+    });
+}
+
+void Balancer::obey(ClusterSettings const& settings)
+{
+    auto const& [number, type, key, target] = settings.move;
+    if (std::exchange(obeyed_, number) != number && placement_.lease.is_held() &&
+        target == placement_.lease.holder()) {
+        Address const grain = placement_.host.find(type.view(), std::string(key.view()), {});
+        post_to_route(grain, [to = target](Route& route) {
+            if (route.grain().type().can_move) {
+                route.take({.kind = GrainNote::move, .node = to});
+            }
+        });
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,129 @@
+#include "placement/hosting.hpp"
+
+#include <janus/mailbox.hpp>
+
+#include "message/receiving.hpp"
+
+namespace janus::detail {
+
+Hosting::Hosting(RouteContext& context, LoadResult found)
+    : context_(context), address_(address_of(context.cell)), type_(context.grain.type()),
+      epoch_(found.row.epoch), row_(std::make_unique<LoadResult>(std::move(found)))
+{
+    context_.placement.add_hosted(address_, type_);
+}
+
+Hosting::~Hosting()
+{
+    context_.placement.remove_hosted(address_, type_);
+}
+
+void Hosting::load(StoreKey key, Store::Loaded done)
+{
+    bool const is_own = key.type == type_.name;
+    if (is_own && row_ != nullptr) {
+        return done(std::move(*std::exchange(row_, nullptr)));
+    }
+    auto checked = [is_own, is_lost = is_lost_, self = context_.self,
+                    roster = context_.placement.roster(), done](LoadResult found) {
+        if (found.status == StoreStatus::done && is_own && found.row.owner != self) {
+            is_lost->store(true, std::memory_order_release);
+            found.status = StoreStatus::elsewhere;
+        } else if (!is_own && roster->is_live(found.row.owner)) { // an older program has it
+            found.status = StoreStatus::elsewhere;
+        }
+        done(std::move(found));
+    };
+    context_.placement.host.store().read(std::move(key), std::move(checked));
+}
+
+void Hosting::grant(Ticket ticket)
+{
+    has_holders(); // those of nodes that are gone would pile up
+    has_granted_ = true;
+    holders_.push_back({ticket});
+    context_.tell(ticket, {GrainNote::granted});
+}
+
+void Hosting::take_back(Ticket ticket)
+{
+    std::erase_if(holders_, [&](Holder const& holder) { return holder.ticket == ticket; });
+}
+
+void Hosting::add_watcher(Ticket ticket)
+{
+    for (Holder& holder : holders_) {
+        holder.watches = holder.watches || holder.ticket == ticket;
+    }
+}
+
+void Hosting::ended(ExitReason const& reason)
+{
+    for (Holder& holder : holders_) {
+        if (std::exchange(holder.watches, false)) {
+            context_.tell(holder.ticket, {.kind = GrainNote::ended, .reason = reason});
+        }
+    }
+}
+
+void Hosting::recall()
+{
+    for (Holder const& holder : holders_) {
+        context_.tell(holder.ticket, {GrainNote::recall});
+    }
+}
+
+bool Hosting::has_holders()
+{
+    std::erase_if(holders_, [this](Holder const& holder) {
+        return is_node_lost(context_.on(holder.ticket.node));
+    });
+    return !holders_.empty();
+}
+
+void Hosting::begin(Move move)
+{
+    if (move_ || move.target == 0 || move.target == context_.self) {
+        return;
+    }
+    move_ = std::move(move);
+    move_->begun = context_.runtime.elapsed_nanoseconds();
+    stage_ = Stage::recalling;
+    progress_ = context_.now();
+    recall();
+}
+
+void Hosting::watch_move()
+{
+    if (!move_ || is_leaving()) {
+        return;
+    }
+    if (context_.now() - progress_ < 1'000) {
+        return context_.wake_within(RouteContext::soon);
+    }
+    context_.runtime.metrics.count("moves_total", {{"reason", move_->reason}, {"outcome", "busy"}});
+    move_.reset();
+}
+
+bool Hosting::must_leave()
+{
+    if (!move_ || is_leaving()) {
+        return is_leaving();
+    }
+    if (stage_ == Stage::recalling) {
+        if (has_holders() && !context_.runtime.strikes(Faults::Site::bug_leaves_early)) {
+            return false;
+        }
+        // What comes after this is from this node, and can follow the grain.
+        absorb(context_.cell);
+        stage_ = Stage::working_off;
+    }
+    progress_ = context_.now();
+    if (context_.cell.queue == nullptr || !has_granted_) {
+        stage_ = Stage::leaving;
+        move_->was_awake = context_.grain.is_awake();
+    }
+    return is_leaving();
+}
+
+} // namespace janus::detail

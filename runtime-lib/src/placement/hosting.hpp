@@ -1,0 +1,70 @@
+#pragma once
+// Hosting: a grain whose row names this node, and the nodes that may send to it. To move it, their
+// tickets are recalled; each comes back behind its node's last message, and the grain leaves when
+// it has handled those. So no message is ever passed on, and none overtakes another. Only in the
+// grain's turns.
+
+#include <optional>
+
+#include "placement/route_context.hpp"
+
+namespace janus::detail {
+
+struct Move {
+    NodeId target = 0;
+    std::string_view reason;             // for metrics
+    std::shared_ptr<void const> token{}; // its holders are the moves under way
+    std::int64_t begun = 0;              // nanoseconds
+    bool was_awake = false;
+};
+
+class Hosting {
+public:
+    Hosting(RouteContext& context, LoadResult found);
+    ~Hosting();
+    Hosting(Hosting const&) = delete;
+    Hosting& operator=(Hosting const&) = delete;
+
+    // See GrainRoute.
+    void load(StoreKey key, Store::Loaded done);
+    bool must_leave();
+    void ended(ExitReason const& reason);
+
+    std::uint64_t epoch() const { return epoch_; }
+    // The row has turned out to name another node.
+    bool is_lost() const { return is_lost_->load(std::memory_order_acquire); }
+
+    void grant(Ticket ticket);
+    void take_back(Ticket ticket);
+    void add_watcher(Ticket ticket);
+    void recall();
+    bool has_holders();
+
+    // Unless another is under way.
+    void begin(Move move);
+    // Gives it up if it has not got on for a second: the grain may wait for who waits for it.
+    void watch_move();
+    std::optional<Move> const& move() const { return move_; }
+    bool is_leaving() const { return stage_ == Stage::leaving; }
+
+private:
+    enum class Stage : std::uint8_t { recalling, working_off, leaving };
+    struct Holder {
+        Ticket ticket;
+        bool watches = false;
+    };
+
+    RouteContext& context_;
+    Address const address_;
+    GrainType const& type_;
+    std::uint64_t const epoch_;
+    std::unique_ptr<LoadResult> row_; // until the grain first wakes
+    std::shared_ptr<std::atomic<bool>> const is_lost_ = std::make_shared<std::atomic<bool>>(false);
+    std::vector<Holder> holders_;
+    bool has_granted_ = false;
+    std::optional<Move> move_;
+    Stage stage_ = Stage::recalling;
+    std::int64_t progress_ = 0; // when it last made some
+};
+
+} // namespace janus::detail

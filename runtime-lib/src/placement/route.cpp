@@ -1,0 +1,405 @@
+#include "placement/route.hpp"
+
+#include <janus/mailbox.hpp>
+
+#include "actor/extras.hpp"
+#include "actor/lifecycle.hpp"
+#include "message/backpressure.hpp"
+#include "message/delivery.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// More are a sign that nodes disagree about the members, which takes a moment to pass.
+constexpr std::uint32_t quick_attempts = 6;
+
+} // namespace
+
+bool Route::is_watched() const
+{
+    return !context_.cell.extras->monitors.empty() || !context_.cell.extras->links.empty();
+}
+
+bool Route::is_needed(bool is_wanted) const
+{
+    return has_message(context_.cell) || is_wanted || is_watched() ||
+           context_.cell.extras->stop_requested || !orders_.empty() || !askers_.empty() ||
+           !applicants_.empty();
+}
+
+bool Route::is_lost() const
+{
+    return context_.self != context_.placement.lease.holder() || (hosting_ && hosting_->is_lost());
+}
+
+void Route::forget_all()
+{
+    if (hosting_) {
+        // Their senders have gone on with the next host.
+        context_.grain.refuse_messages(AskError{AskError::NodeLost{}});
+        std::exchange(hosting_, nullptr)->recall();
+    } else if (subscription_) {
+        lose_host();
+    }
+    redirect_applicants(0);
+    lookup_.reset();
+    move_.reset();
+    hint_ = 0;
+    context_.self = context_.placement.lease.holder();
+}
+
+GrainRoute::Place Route::locate(bool is_wanted)
+{
+    for (;;) {
+        if (is_lost()) {
+            forget_all();
+        } else if (hosting_) {
+            serve();
+            if (!hosting_->must_leave()) {
+                return Place::here;
+            }
+            hand_over();
+        } else if (lookup_) {
+            if (!look_up()) {
+                return Place::unknown;
+            }
+            is_wanted = is_wanted && (attempts_ != 0 || hosting_); // else it was refused
+        } else if (subscription_ && is_node_lost(subscription_->host)) {
+            lose_host();
+        } else if (subscription_ && subscription_->is_granted) {
+            return pass_on(is_wanted);
+        } else if (subscription_ && applicants_.empty()) {
+            context_.wake_within(RouteContext::soon);
+            return Place::unknown;
+        } else if (subscription_) { // others think that it is here
+            unsubscribe();
+            hint_ = 0;
+        } else if (!is_needed(is_wanted)) {
+            attempts_ = 0;
+            return Place::elsewhere;
+        } else {
+            used_ = attempts_++ == 0 ? context_.now() : used_;
+            NodeId const hint = std::exchange(hint_, 0);
+            if (attempts_ <= quick_attempts && hint != context_.self && applicants_.empty() &&
+                context_.placement.roster()->is_live(hint)) {
+                subscribe(hint);
+            } else {
+                lookup_.emplace(context_, attempts_ <= quick_attempts ? 0 : 2 * RouteContext::soon);
+            }
+        }
+    }
+}
+
+bool Route::let_go()
+{
+    if (lookup_ || is_needed(false) || (hosting_ && hosting_->move())) {
+        return false;
+    }
+    if (hosting_ ? hosting_->has_holders()
+                 : subscription_ && context_.now() - used_ < RouteContext::much_later) {
+        context_.wake_within(RouteContext::much_later);
+        return false;
+    }
+    if (std::exchange(hosting_, nullptr)) {
+        context_.placement.host.release(context_.key());
+    } else if (subscription_) {
+        unsubscribe();
+    }
+    return true;
+}
+
+void Route::take(GrainNote const& note)
+{
+    Ticket const ticket{note.from, note.ticket};
+    bool const is_ours = subscription_ && subscription_->ticket == ticket;
+    switch (note.kind) {
+    case GrainNote::subscribe_if_hosted:
+        return hosting_ ? applicants_.push_back(ticket)
+                        : context_.tell(ticket, {GrainNote::redirect});
+    case GrainNote::subscribe:
+        return applicants_.push_back(ticket);
+    case GrainNote::release:
+        std::erase(applicants_, ticket);
+        return hosting_ ? hosting_->take_back(ticket) : void();
+    case GrainNote::watch:
+        return hosting_ ? hosting_->add_watcher(ticket) : void();
+    case GrainNote::granted:
+        if (!is_ours) {
+            return context_.tell(ticket, {GrainNote::release});
+        }
+        subscription_->is_granted = true;
+        attempts_ = 0;
+        return;
+    case GrainNote::recall:
+        return is_ours ? unsubscribe() : context_.tell(ticket, {GrainNote::release});
+    case GrainNote::redirect:
+        if (is_ours) {
+            subscription_.reset();
+            hint_ = note.node;
+        }
+        return;
+    case GrainNote::ended:
+        if (is_ours) {
+            subscription_->watches = false;
+        }
+        return hosting_ ? void() : tell_watchers(context_.cell, note.reason);
+    default:
+        return hosting_ ? obey(note) : orders_.push_back(note);
+    }
+}
+
+void Route::ended(ExitReason const& reason)
+{
+    hosting_ ? hosting_->ended(reason) : orders_.push_back({GrainNote::kill});
+}
+
+void Route::redirect_applicants(NodeId host)
+{
+    for (Ticket const ticket : std::exchange(applicants_, {})) {
+        context_.tell(ticket, {.kind = GrainNote::redirect, .node = host});
+    }
+}
+
+// Not as an effect of the grain's turn, which may be waiting for the asker.
+void Route::answer_askers(NodeId host)
+{
+    EffectBuffer* const effects = std::exchange(current().effects, nullptr);
+    for (Reply<NodeId>& reply : std::exchange(askers_, {})) {
+        reply.send(host);
+    }
+    current().effects = effects;
+}
+
+// -- looking for the host
+
+bool Route::look_up()
+{
+    Lookup::Outcome const outcome = lookup_->advance();
+    if (outcome == Lookup::Outcome::pending) {
+        return false;
+    }
+    LoadResult result = std::move(lookup_->result());
+    lookup_.reset();
+    if (auto const move = std::move(move_)) {
+        Metrics& metrics = context_.runtime.metrics;
+        metrics.count("moves_total",
+                      {{"reason", move->reason},
+                       {"outcome", result.row.owner == move->target ? "moved" : "failed"}});
+        metrics.observe("move_frozen_seconds",
+                        context_.runtime.elapsed_nanoseconds() - move->begun);
+    }
+    if (outcome == Lookup::Outcome::found) {
+        found(std::move(result));
+    } else if (outcome == Lookup::Outcome::no_capable_node) {
+        context_.placement.host.report_once(
+            LogLevel::error, "cluster: no node offers what " + std::string(grain().type().name) +
+                                 " requires. Start one with --offers");
+        refuse(AskError{AskError::NoCapableNode{}});
+    } else if (result.status == StoreStatus::elsewhere) {
+        refuse(AskError{AskError::ActiveElsewhere{result.owner_process}});
+    } else {
+        store_failed(result);
+    }
+    return true;
+}
+
+void Route::found(LoadResult result)
+{
+    if (result.row.owner != context_.self) {
+        redirect_applicants(result.row.owner);
+        return subscribe(result.row.owner);
+    }
+    attempts_ = 0;
+    hosting_ = std::make_unique<Hosting>(context_, std::move(result));
+    if (context_.placement.is_draining) {
+        hosting_->begin({context_.placement.choose_another(grain().type()), "drain"});
+    }
+}
+
+// The grain may be awake somewhere all the same, so the members are asked in turn.
+void Route::store_failed(LoadResult const& result)
+{
+    context_.runtime.metrics.count("store_errors_total", {{"kind", "lookup"}});
+    context_.placement.host.store_trouble().begin(grain().text(), result.fault);
+    auto const roster = context_.placement.roster();
+    if (result.fault.of_row || context_.now() - used_ > roster->settings.patience) {
+        return refuse(AskError{AskError::StorageFailed{false}});
+    }
+    redirect_applicants(0);
+    std::vector<NodeId> others;
+    for (Member const& member : roster->members) {
+        if (member.status == Member::active && member.id != context_.self) {
+            others.push_back(member.id);
+        }
+    }
+    if (!others.empty() && roster->is_active(context_.self)) {
+        subscribe(others[attempts_ % others.size()], GrainNote::subscribe_if_hosted);
+    }
+}
+
+void Route::refuse(AskError const& error)
+{
+    grain().refuse_messages(error);
+    tell_watchers(context_.cell, ExitReason{ExitReason::error{error.name()}});
+    context_.cell.extras->stop_requested = false;
+    redirect_applicants(0);
+    answer_askers(0);
+    orders_.clear();
+    attempts_ = 0;
+}
+
+// -- as its host
+
+GrainRoute::Permit Route::permit()
+{
+    if (is_lost()) {
+        return Permit::lost;
+    }
+    serve();
+    if (context_.has_lease() || context_.runtime.strikes(Faults::Site::bug_answers_without_lease)) {
+        return Permit::held;
+    }
+    context_.wake_within(RouteContext::soon);
+    return Permit::lapsed;
+}
+
+void Route::serve()
+{
+    if (!hosting_->move()) {
+        for (GrainNote const& order : std::exchange(orders_, {})) {
+            obey(order);
+        }
+    }
+    hosting_->watch_move();
+    if (!hosting_->move()) {
+        for (Ticket const ticket : std::exchange(applicants_, {})) {
+            hosting_->grant(ticket);
+        }
+        answer_askers(context_.self);
+    }
+}
+
+void Route::obey(GrainNote const& order)
+{
+    switch (order.kind) {
+    case GrainNote::wake:
+        return grain().request_activation();
+    case GrainNote::sleep:
+        return grain().request_sleep(DeactivationReason::requested);
+    case GrainNote::stop:
+        return request_stop(address_of(context_.cell), {});
+    case GrainNote::kill:
+        return request_kill(address_of(context_.cell));
+    case GrainNote::move:
+        return begin({order.node, "requested"});
+    default:
+        return; // of a newer version
+    }
+}
+
+void Route::begin(Move move)
+{
+    auto const roster = context_.placement.roster();
+    if (hosting_ && roster->is_active(move.target) &&
+        roster->find(move.target)->revision_of(grain().type().name) != 0) {
+        hosting_->begin(std::move(move));
+    }
+}
+
+Option<String> Route::destination() const
+{
+    auto const roster = context_.placement.roster();
+    Member const* const target =
+        hosting_->is_leaving() ? roster->find(hosting_->move()->target) : nullptr;
+    return target != nullptr ? Option<String>(target->name) : none;
+}
+
+void Route::hand_over()
+{
+    move_ = std::make_unique<Move>(*hosting_->move());
+    if (move_->was_awake) {
+        orders_.push_back({GrainNote::wake});
+    }
+    lookup_.emplace(context_,
+                    StoreClaim{context_.key(), context_.self, hosting_->epoch(), move_->target});
+    hosting_.reset();
+    attempts_ = 1;
+    used_ = context_.now();
+}
+
+// -- with its host elsewhere
+
+void Route::subscribe(NodeId node, GrainNote::Kind how)
+{
+    subscription_ = Subscription{{node, context_.placement.peers.new_number()}, context_.on(node)};
+    context_.tell(subscription_->ticket, {how});
+}
+
+void Route::unsubscribe()
+{
+    context_.tell(subscription_->ticket, {GrainNote::release});
+    hint_ = subscription_->ticket.node;
+    subscription_.reset();
+}
+
+void Route::lose_host()
+{
+    if (subscription_->watches) {
+        tell_watchers(context_.cell, node_lost());
+    }
+    subscription_.reset();
+}
+
+GrainRoute::Place Route::pass_on(bool is_wanted)
+{
+    Cell& cell = context_.cell;
+    auto& [ticket, host, is_granted, watches] = *subscription_;
+    used_ = is_needed(is_wanted) ? context_.now() : used_;
+    redirect_applicants(ticket.node);
+    if (is_watched()) {
+        context_.wake_within(10 * RouteContext::soon);
+        if (!std::exchange(watches, true)) {
+            context_.tell(ticket, {GrainNote::watch});
+        }
+    }
+    if (is_wanted) {
+        context_.tell(ticket, {GrainNote::wake});
+    }
+    bool moves = false;
+    for (GrainNote const& order : std::exchange(orders_, {})) {
+        moves = moves || order.kind == GrainNote::move;
+        context_.tell(ticket, order);
+    }
+    if (moves) { // the next ticket comes when that is over
+        unsubscribe();
+        return locate(false);
+    }
+    answer_askers(ticket.node);
+    while (has_message(cell)) {
+        if (!has_capacity(host)) {
+            context_.runtime.add_waiting_sender(*host.cell, cell);
+            if (!has_capacity(host)) {
+                return Place::unknown;
+            }
+        }
+        forward_message(cell, host);
+    }
+    if (std::exchange(cell.extras->stop_requested, false)) {
+        context_.tell(ticket, {GrainNote::stop});
+    }
+    return Place::elsewhere;
+}
+
+void post_to_route(Address grain, std::function<void(Route&)> work)
+{
+    struct Work final : Call {
+        std::function<void(Route&)> work;
+        void run(Cell& cell) override { work(static_cast<Route&>(*activation_of(cell).route())); }
+    };
+    auto const call = std::make_shared<Work>();
+    call->work = std::move(work);
+    post_call(grain, call);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,78 @@
+#pragma once
+// Route: one grain as one node of a cluster knows it. It looks the owner up; then it either hosts
+// the grain, or holds a ticket of the host and passes the mailbox on. In between messages wait in
+// that mailbox, with its limits. Only in the grain's turns.
+
+#include <janus/reply.hpp>
+
+#include "placement/hosting.hpp"
+#include "placement/lookup.hpp"
+
+namespace janus::detail {
+
+class Route final : public GrainRoute {
+public:
+    Route(Placement& placement, GrainActivation& grain) : context_(placement, grain) {}
+
+    Place locate(bool is_wanted) override;
+    bool let_go() override;
+    void load(StoreKey key, Store::Loaded done) override { hosting_->load(key, done); }
+    Permit permit() override;
+    bool must_leave() override { return hosting_->must_leave(); }
+    Option<String> destination() const override;
+    void take(GrainNote const& note) override;
+    void ended(ExitReason const& reason) override;
+
+    // Answers with the host, once the moves asked for so far are over.
+    void find_host(Reply<NodeId> reply) { askers_.push_back(std::move(reply)); }
+    // Nothing happens unless the grain is hosted here.
+    void begin(Move move);
+    GrainActivation& grain() const { return context_.grain; }
+
+private:
+    struct Subscription {
+        Ticket ticket;
+        Address host;
+        bool is_granted = false;
+        bool watches = false;
+    };
+
+    bool is_watched() const;
+    bool is_needed(bool is_wanted) const;
+    bool is_lost() const;
+    void forget_all();
+    void serve();
+    void obey(GrainNote const& order);
+    void hand_over();
+    // False while it waits.
+    bool look_up();
+    void found(LoadResult result);
+    void store_failed(LoadResult const& result);
+    void refuse(AskError const& error);
+    void subscribe(NodeId node, GrainNote::Kind how = GrainNote::subscribe);
+    void unsubscribe();
+    void lose_host();
+    Place pass_on(bool is_wanted);
+    void redirect_applicants(NodeId host);
+    void answer_askers(NodeId host);
+
+    RouteContext context_;
+    // At most one of the three.
+    std::optional<Lookup> lookup_;
+    std::optional<Subscription> subscription_;
+    std::unique_ptr<Hosting> hosting_;
+
+    std::vector<Ticket> applicants_; // other nodes that wait for a ticket
+    std::vector<GrainNote> orders_;  // for the host, when there is one
+    std::vector<Reply<NodeId>> askers_;
+    std::unique_ptr<Move> move_; // whose row is being given away
+
+    NodeId hint_ = 0;            // who knows more than the store will soon
+    std::uint32_t attempts_ = 0; // since it last knew the host
+    std::int64_t used_ = 0;      // when; while it knows no host, since when it tries
+};
+
+// Runs `work(route)` in the grain's turn. Any thread.
+void post_to_route(Address grain, std::function<void(Route&)> work);
+
+} // namespace janus::detail

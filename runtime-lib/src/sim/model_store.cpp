@@ -1,0 +1,122 @@
+#include "sim/model_store.hpp"
+
+#include "store/forwarding_store.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr char const* no_answer = "the simulated store does not answer.";
+
+} // namespace
+
+class ModelStore::Table final : public MemberTable {
+public:
+    Table(ModelStore& model, std::size_t node) : model_(model), node_(node) {}
+
+    // It is carried out even if its node freezes or ends meanwhile.
+    void exchange(TableRequest request, Done done) override
+    {
+        model_.timeline_.at(
+            later(model_), Timeline::nobody,
+            [&model = model_, node = node_, request = std::move(request), done] {
+                bool const is_cut = model.cut_.contains(node);
+                TableResult result = is_cut ? TableResult() : model.run(request);
+                bool const is_lost = is_cut || ++model.exchanges == model.failing_exchange;
+                model.timeline_.at(later(model), node, [=, &model, result = std::move(result)] {
+                    done(is_lost || model.cut_.contains(node) ? TableResult{no_answer} : result);
+                });
+            });
+    }
+
+private:
+    static std::int64_t later(ModelStore& model)
+    {
+        std::uint64_t const longest = model.random_.next() % 64 == 0 ? 200'000'000 : 2'000'000;
+        return model.timeline_.now() + static_cast<std::int64_t>(model.random_.next() % longest);
+    }
+
+    ModelStore& model_;
+    std::size_t const node_;
+};
+
+class ModelStore::Rows final : public ForwardingStore {
+public:
+    Rows(ModelStore& model, std::size_t node)
+        : ForwardingStore(model.rows_.open(node + 1)), model_(model), node_(node)
+    {}
+
+    void read(StoreKey key, Loaded done) override
+    {
+        is_cut() ? done({.row = {}, .fault = {no_answer}}) : store_->read(key, done);
+    }
+    void locate(StoreKey key, Loaded done) override { read(key, done); }
+    void commit(StoreWrite write, Committed done) override
+    {
+        is_cut() ? done({.fault = {no_answer}}) : store_->commit(write, done);
+    }
+    void claim(StoreClaim claim, Loaded done) override
+    {
+        if (claim.from != owner() && model_.roster_.is_live(claim.from)) {
+            model_.violated("a grain is taken from a member");
+        }
+        is_cut() ? read(claim.key, done) : store_->claim(claim, done);
+    }
+    std::unique_ptr<MemberTable> open_members() override
+    {
+        return std::make_unique<Table>(model_, node_);
+    }
+
+private:
+    bool is_cut() const { return model_.cut_.contains(node_); }
+
+    ModelStore& model_;
+    std::size_t const node_;
+};
+
+std::unique_ptr<Stores> ModelStore::open(std::size_t node)
+{
+    struct OfNode final : Stores {
+        std::unique_ptr<Store> rows;
+        std::unique_ptr<Store> open(std::string const&, std::string const&) override
+        {
+            return std::move(rows);
+        }
+    };
+    auto stores = std::make_unique<OfNode>();
+    stores->rows = std::make_unique<Rows>(*this, node);
+    return stores;
+}
+
+TableResult ModelStore::run(TableRequest const& request)
+{
+    auto& [own, beaten] = heartbeats_[request.beats];
+    own = {request.beats, own.counter + 1, 0, false, request.report};
+    beaten = timeline_.now();
+    auto const silent = heartbeats_.find(request.silent);
+    bool const replaces =
+        !request.document.empty() && request.version == version_ &&
+        (silent == heartbeats_.end() || silent->second.first.counter == request.silent_counter);
+    if (replaces) {
+        ++version_;
+        Roster const before = std::exchange(roster_, *Roster::read(document_ = request.document));
+        for (Member const& member : before.members) {
+            Member const* const now = roster_.find(member.id);
+            if (now != nullptr ? now->status < member.status : member.is_live()) {
+                violated("the status of a member has gone back");
+            }
+        }
+    }
+    for (NodeId const node : request.forgotten) {
+        heartbeats_.erase(node);
+    }
+    exchanged();
+    TableResult result{.was_replaced = replaces, .version = version_, .document = document_};
+    for (auto const& [node, last] : heartbeats_) {
+        result.heartbeats.emplace_back(last.first).age =
+            (timeline_.now() - last.second) / 1'000'000;
+    }
+    return result;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,50 @@
+#pragma once
+// ModelStore: the rows and the table of members that the nodes of a simulated world share. It can
+// be cut off from any of them, and checks that no row is taken from a member. One thread uses it.
+
+#include <set>
+
+#include <janus/seams.hpp>
+
+#include "membership/roster.hpp"
+#include "sim/seeded_random.hpp"
+#include "sim/timeline.hpp"
+#include "store/member_table.hpp"
+#include "store/memory_store.hpp"
+
+namespace janus::detail {
+
+class ModelStore {
+public:
+    ModelStore(Timeline& timeline, std::uint64_t seed) : timeline_(timeline), random_(seed) {}
+
+    // As the node of this number sees it.
+    std::unique_ptr<Stores> open(std::size_t node);
+    void cut(std::size_t node) { cut_.insert(node); }
+    void heal() { cut_.clear(); }
+    Roster const& roster() const noexcept { return roster_; }
+
+    // Both are set before the first call.
+    std::function<void(std::string)> violated;
+    std::function<void()> exchanged;
+    // Calls of the table so far, and the one whose answer is lost.
+    std::uint64_t exchanges = 0;
+    std::uint64_t failing_exchange = 0;
+
+private:
+    class Rows;
+    class Table;
+
+    TableResult run(TableRequest const& request);
+
+    Timeline& timeline_;
+    SeededRandom random_;
+    MemoryRows rows_;
+    std::set<std::size_t> cut_;
+    Roster roster_;
+    std::string document_;
+    std::uint64_t version_ = 0;
+    std::map<NodeId, std::pair<Heartbeat, std::int64_t>> heartbeats_; // and when
+};
+
+} // namespace janus::detail

@@ -1,0 +1,120 @@
+#include "sim/trouble.hpp"
+
+#include "node/cluster_member.hpp"
+#include "placement/route.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+class Trouble {
+public:
+    Trouble(World& world, std::uint64_t seed) : world_(world), random_(seed) {}
+
+    // Too short for anybody to be declared dead.
+    void cut_briefly()
+    {
+        if (below(4) == 0) {
+            world_.network().reset();
+        }
+        std::size_t const from = any_node();
+        world_.cut(from, any_node());
+        world_.after(up_to(500), [&world = world_, from] { world.network().heal(from); });
+    }
+
+    void freeze_briefly()
+    {
+        std::size_t const node = any_node();
+        world_.freeze(node, up_to(500));
+    }
+
+    void move_grains()
+    {
+        std::size_t const from = any_node();
+        std::uint32_t cursor = 0;
+        for (Address const grain : world_.member(from).placement().hosted(cursor, 100)) {
+            post_to_route(grain, [target = world_.peers(any_node()).self()](Route& route) {
+                if (route.grain().type().can_move) {
+                    route.begin({target, "requested"});
+                }
+            });
+        }
+    }
+
+    // One at a time, as in a rolling upgrade.
+    void replace()
+    {
+        if (std::size_t const node = any_node(); node != 0 && world_.is_whole()) {
+            world_.drain(node);
+            world_.start_another();
+        }
+    }
+
+    void crash()
+    {
+        if (std::size_t const node = any_node(); node != 0 && world_.is_whole()) {
+            world_.crash(node, below(2) == 0);
+            world_.start_another();
+        }
+    }
+
+    // Some nodes lose the others, in one direction or both, or the store, or stand still.
+    void partition()
+    {
+        std::uint64_t const side = random_.next();
+        std::size_t const how = below(5);
+        Duration const time = up_to(30'000);
+        for (std::size_t const from : world_.living()) {
+            if ((side >> from % 64 & 1) == 0) {
+                continue;
+            }
+            for (std::size_t const to : world_.living()) {
+                if (how <= 2 && (side >> to % 64 & 1) == 0) {
+                    world_.cut(from, to);
+                    world_.cut(to, how == 0 ? to : from);
+                }
+            }
+            if (how == 2 || how == 3) {
+                world_.store().cut(from);
+            } else if (how == 4) {
+                world_.freeze(from, time);
+            }
+        }
+        world_.after(time, [&world = world_] { world.heal(); });
+    }
+
+private:
+    std::size_t below(std::size_t limit) { return random_.next() % limit; }
+    Duration up_to(std::size_t most)
+    {
+        return milliseconds(static_cast<std::int64_t>(below(most)));
+    }
+    std::size_t any_node() { return world_.living()[below(world_.living().size())]; }
+
+    World& world_;
+    SeededRandom random_;
+};
+
+} // namespace
+
+void plan_trouble(World& world, FaultKinds const& kinds, std::uint64_t seed)
+{
+    SeededRandom random(seed);
+    auto const plan = [&](bool is_armed, std::uint64_t most, void (Trouble::*strike)()) {
+        for (std::uint64_t i = is_armed ? 1 + random.next() % most : 0; i > 0; --i) {
+            std::uint64_t const longest = 30'000U >> random.next() % 12; // most runs are short
+            Duration const time = milliseconds(static_cast<std::int64_t>(random.next() % longest));
+            world.after(time, [trouble = Trouble(world, mixed(random.next())), strike]() mutable {
+                (trouble.*strike)();
+            });
+        }
+    };
+    plan(kinds.net, 15, &Trouble::cut_briefly);
+    plan(kinds.freeze, 15, &Trouble::freeze_briefly);
+    plan(kinds.move, 15, &Trouble::move_grains);
+    plan(kinds.drain, 15, &Trouble::replace);
+    plan(kinds.crash, 15, &Trouble::crash);
+    plan(kinds.partition, 3, &Trouble::partition);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,117 @@
+// `janusc cert`: an authority and a certificate for trying TLS between nodes.
+
+#include <filesystem>
+#include <iostream>
+
+#include <openssl/pem.h>
+#include <openssl/x509v3.h>
+#include <sys/stat.h>
+
+#include "commands.hpp"
+#include "seams/real_world.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+struct Identity {
+    std::shared_ptr<EVP_PKEY> key;
+    std::shared_ptr<X509> certificate;
+};
+using Extensions = std::initializer_list<std::pair<int, std::string>>;
+
+// Without an authority it signs itself.
+Identity new_identity(char const* name, int days, Identity const* authority, Extensions extensions)
+{
+    Identity const made{{EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"), &EVP_PKEY_free},
+                        {X509_new(), &X509_free}};
+    Identity const& signer = authority != nullptr ? *authority : made;
+    X509* const certificate = made.certificate.get();
+    X509_set_version(certificate, X509_VERSION_3);
+    ASN1_INTEGER_set_uint64(X509_get_serialNumber(certificate), detail::RealRandom().next());
+    X509_time_adj_ex(X509_getm_notBefore(certificate), -1, 0, nullptr); // clocks differ
+    X509_time_adj_ex(X509_getm_notAfter(certificate), days, 0, nullptr);
+    X509_NAME_add_entry_by_txt(X509_get_subject_name(certificate), "CN", MBSTRING_UTF8,
+                               reinterpret_cast<unsigned char const*>(name), -1, -1, 0);
+    X509_set_issuer_name(certificate, X509_get_subject_name(signer.certificate.get()));
+    bool is_good = X509_set_pubkey(certificate, made.key.get()) == 1;
+    X509V3_CTX context{};
+    X509V3_set_ctx(&context, signer.certificate.get(), certificate, nullptr, nullptr, 0);
+    for (auto const& [kind, text] : extensions) {
+        X509_EXTENSION* const extension =
+            X509V3_EXT_conf_nid(nullptr, &context, kind, text.c_str());
+        is_good = is_good && extension != nullptr && X509_add_ext(certificate, extension, -1) == 1;
+        X509_EXTENSION_free(extension);
+    }
+    if (!is_good || X509_sign(certificate, signer.key.get(), EVP_sha256()) == 0) {
+        throw Problem("OpenSSL cannot make the certificate");
+    }
+    return made;
+}
+
+template <class F> void with_file(std::string const& path, char const* mode, F work)
+{
+    std::FILE* const file = std::fopen(path.c_str(), mode);
+    bool const has_worked = file != nullptr && work(file);
+    if (file == nullptr || std::fclose(file) != 0 || !has_worked) {
+        throw Problem(std::string(*mode == 'r' ? "cannot read '" : "cannot write '") + path + "'");
+    }
+}
+
+void save(Identity const& identity, std::string const& path)
+{
+    with_file(path + ".key.new", "w", [&](std::FILE* file) {
+        return PEM_write_PrivateKey(file, identity.key.get(), nullptr, nullptr, 0, nullptr,
+                                    nullptr);
+    });
+    with_file(path + ".pem.new", "w",
+              [&](std::FILE* file) { return PEM_write_X509(file, identity.certificate.get()); });
+    for (char const* const ending : {".key", ".pem"}) {
+        std::filesystem::rename(path + ending + ".new", path + ending);
+    }
+}
+
+Identity load(std::string const& path)
+{
+    Identity found;
+    with_file(path + ".key", "r", [&](std::FILE* file) {
+        return found.key = {PEM_read_PrivateKey(file, nullptr, nullptr, nullptr), &EVP_PKEY_free};
+    });
+    with_file(path + ".pem", "r", [&](std::FILE* file) {
+        return found.certificate = {PEM_read_X509(file, nullptr, nullptr, nullptr), &X509_free};
+    });
+    return found;
+}
+
+} // namespace
+
+int make_certificates(std::string const& cluster, std::string const& folder)
+{
+    auto const is_plain = [](unsigned char one) {
+        return std::isalnum(one) || std::strchr("._-", one);
+    };
+    if (cluster.empty() || !std::ranges::all_of(cluster, is_plain)) {
+        throw Problem("the name of a cluster has letters, digits, '.', '_' and '-'");
+    }
+    ::umask(0077);
+    std::filesystem::create_directories(folder);
+    if (!std::filesystem::exists(folder + "/ca.pem") &&
+        !std::filesystem::exists(folder + "/ca.key")) {
+        save(new_identity("Janus test authority", 3'650, nullptr,
+                          {{NID_basic_constraints, "critical,CA:TRUE"},
+                           {NID_key_usage, "critical,keyCertSign"},
+                           {NID_subject_key_identifier, "hash"}}),
+             folder + "/ca");
+    }
+    Identity const authority = load(folder + "/ca");
+    save(new_identity("Janus node", 365, &authority,
+                      {{NID_subject_alt_name, "URI:spiffe://test/janus/" + cluster},
+                       {NID_ext_key_usage, "serverAuth,clientAuth"},
+                       {NID_authority_key_identifier, "keyid"}}),
+         folder + "/node");
+    std::cout
+        << "Good for a year. Copy ca.pem, node.pem and node.key to each node; ca.key stays here.\n";
+    return 0;
+}
+
+} // namespace janus::tool

@@ -1,0 +1,91 @@
+// The commands of `janusc cluster` that change the roster. Nodes read it once a second.
+
+#include "cluster_view.hpp"
+#include "seams/real_world.hpp"
+#include "seams/threads.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+int change_roster(Command const& command, std::function<void(ClusterView&)> const& change)
+{
+    for (bool is_done = false; !is_done;) {
+        ClusterView view(command.store);
+        change(view);
+        ++view.roster.view;
+        is_done = command.store
+                      .exchange({.document = view.roster.document(), .version = view.table.version})
+                      .was_replaced;
+    }
+    return 0;
+}
+
+int wait_for(int seconds, std::function<bool()> const& holds, std::string const& otherwise)
+{
+    for (int looks = seconds * 20; !holds(); detail::EventCount().sleep_for(0, 50'000)) {
+        if (--looks == 0) {
+            throw Problem(otherwise);
+        }
+    }
+    return 0;
+}
+
+} // namespace
+
+int move_grain(Command const& command)
+{
+    std::string const& type = command.words[0];
+    ClusterView(command.store).check_type(type);
+    StoreKey const key =
+        key_of(command.store.schema_of(type), command.words.first(command.words.size() - 1));
+    detail::Member target;
+    change_roster(command, [&](ClusterView& view) {
+        if (target = view.named(command.words.back()); target.revision_of(type) == 0) {
+            throw Problem("node '" + command.words.back() + "' does not offer what " + type +
+                          " requires");
+        }
+        view.roster.settings.move = {view.roster.view, String(type), Bytes(key.key), target.id};
+    });
+    return wait_for(
+        10, [&] { return command.store.read(key).owner == target.id; },
+        "the grain has not moved: it is busy, or not all of its state is stored");
+}
+
+int drain_node(Command const& command)
+{
+    detail::NodeId id = 0;
+    change_roster(command, [&](ClusterView& view) {
+        view.roster.find(id = view.named(command.words[0]).id)->is_draining = true;
+    });
+    return wait_for(
+        60, [&] { return !ClusterView(command.store).roster.is_live(id); },
+        "the node has not left within a minute; see its log, and `janusc cluster doctor`");
+}
+
+// The operator's word stands in for a proof of death.
+int evict_node(Command const& command)
+{
+    return change_roster(command, [&](ClusterView& view) {
+        detail::NodeId const id = view.named(command.words[0]).id;
+        if (!view.is_silent(id)) {
+            throw Problem("node '" + command.words[0] +
+                          "' still beats; `drain` it, or end its process first");
+        }
+        view.roster.remove(id, detail::Member::dead, "operator",
+                           detail::RealClock().wall_nanoseconds() / 1'000'000);
+    });
+}
+
+int freeze(Command const& command)
+{
+    return change_roster(command, [](ClusterView& view) { view.roster.settings.is_frozen = true; });
+}
+
+int unfreeze(Command const& command)
+{
+    return change_roster(command,
+                         [](ClusterView& view) { view.roster.settings.is_frozen = false; });
+}
+
+} // namespace janus::tool

@@ -1,0 +1,176 @@
+// The commands of `janusc cluster` that only look.
+
+#include <ctime>
+#include <iostream>
+#include <map>
+
+#include <fmt/core.h>
+
+#include "cluster_view.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+// Under their keys as headings, or a line of JSON for each.
+int print_rows(Command const& command, std::vector<json::object> rows)
+{
+    if (command.as_json || rows.empty()) {
+        std::ranges::for_each(rows, [](auto const& row) { std::cout << text_of(row) << '\n'; });
+        return 0;
+    }
+    rows.insert(rows.begin(), rows.front());
+    std::map<std::string, std::size_t> widths;
+    for (json::object& row : rows) {
+        for (auto& cell : row) {
+            std::string const key(cell.key());
+            std::string const text = &row == &rows.front()      ? key
+                                     : cell.value().is_string() ? string_of(cell.value())
+                                                                : text_of(cell.value());
+            cell.value() = text.empty() ? "-" : text;
+            widths[key] = std::max(widths[key], text.size() + 2);
+        }
+    }
+    for (json::object const& row : rows) {
+        std::string line;
+        for (auto const& cell : row) {
+            line += fmt::format("{:{}}", string_of(cell.value()), widths[std::string(cell.key())]);
+        }
+        std::cout << line.erase(line.find_last_not_of(' ') + 1) << '\n';
+    }
+    return 0;
+}
+
+std::string time_text(std::int64_t milliseconds)
+{
+    std::time_t const time = milliseconds / 1'000;
+    std::array<char, 64> text{};
+    std::tm parts{};
+    return {text.data(),
+            std::strftime(text.data(), text.size(), "%FT%TZ", ::gmtime_r(&time, &parts))};
+}
+
+std::vector<std::string> problems_of(ClusterView const& view)
+{
+    std::vector<std::string> found;
+    for (detail::Member const& member : view.living) {
+        std::string const node = "node '" + member.name.to_std() + "' ";
+        if (view.is_silent(member.id)) {
+            found.push_back(node + "does not beat. If it is gone for sure, `janusc cluster evict` "
+                                   "spares the others their wait");
+            continue;
+        }
+        for (detail::NodeId const id : view.report(member.id).unreachable) {
+            if (detail::Member const* const other = view.roster.find(id);
+                other && other->is_live()) {
+                found.push_back(node + "has no promise from '" + other->name.to_std() + "' at " +
+                                other->address.to_std() +
+                                ". Check the network between them, both ways");
+            }
+        }
+    }
+    if (view.living.empty()) {
+        found.emplace_back("no node runs");
+    }
+    if (!view.table.warning.empty()) {
+        found.push_back(view.table.warning);
+    }
+    return found;
+}
+
+} // namespace
+
+int show_status(Command const& command)
+{
+    ClusterView const view(command.store);
+    std::int64_t grains = 0;
+    for (detail::Member const& member : view.living) {
+        grains += view.report(member.id).load();
+    }
+    return print_rows(command, {json::object{{"cluster", view.roster.settings.name.to_std()},
+                                             {"nodes", view.roster.count(detail::Member::active)},
+                                             {"grains", grains},
+                                             {"frozen", view.roster.settings.is_frozen},
+                                             {"problems", problems_of(view).size()}}});
+}
+
+int show_nodes(Command const& command)
+{
+    ClusterView const view(command.store);
+    std::vector<json::object> rows;
+    for (detail::Member const& member : view.living) {
+        rows.push_back(
+            {{"node", member.name.to_std()},
+             {"status", std::string(view.is_silent(member.id) ? "silent" : member.status_text())},
+             {"grains", view.report(member.id).load()},
+             {"zone", member.zone.to_std()},
+             {"address", member.address.to_std()},
+             {"since", time_text(member.joined_at)}});
+    }
+    return print_rows(command, rows);
+}
+
+int show_grains(Command const& command)
+{
+    ClusterView const view(command.store);
+    std::ranges::for_each(command.words, [&](auto const& type) { view.check_type(type); });
+    std::vector<json::object> rows;
+    for (detail::Member const& member : view.living) {
+        for (auto const& [type, count] : view.report(member.id).grains) {
+            if (count != 0 && (command.words.empty() || command.words[0] == type.view())) {
+                rows.push_back(
+                    {{"type", type.to_std()}, {"node", member.name.to_std()}, {"grains", count}});
+            }
+        }
+    }
+    return print_rows(command, rows);
+}
+
+int show_host(Command const& command)
+{
+    ClusterView const view(command.store);
+    view.check_type(command.words[0]);
+    StoreRow const row =
+        command.store.read(key_of(command.store.schema_of(command.words[0]), command.words));
+    json::value node;
+    if (view.roster.is_live(row.owner)) {
+        node = view.roster.find(row.owner)->name.to_std();
+    }
+    std::cout << (command.as_json  ? text_of(json::object{{"node", node}})
+                  : node.is_null() ? "nowhere; its next message chooses a node"
+                                   : string_of(node))
+              << '\n';
+    return 0;
+}
+
+int show_events(Command const& command)
+{
+    std::multimap<std::int64_t, std::pair<String, std::string>> events;
+    for (detail::Member const& member : ClusterView(command.store).roster.members) {
+        events.insert({member.joined_at, {member.name, "joined"}});
+        if (!member.is_live()) {
+            events.insert({member.ended_at,
+                           {member.name,
+                            fmt::format("{} ({})", member.status_text(), member.reason.view())}});
+        }
+    }
+    std::vector<json::object> rows;
+    for (auto const& [at, event] : events) {
+        rows.push_back(
+            {{"time", time_text(at)}, {"node", event.first.to_std()}, {"event", event.second}});
+    }
+    return print_rows(command, rows);
+}
+
+int diagnose(Command const& command)
+{
+    std::vector<std::string> const problems = problems_of(ClusterView(command.store));
+    for (std::string const& problem : problems) {
+        std::cout << (command.as_json ? text_of(json::object{{"problem", problem}}) : problem)
+                  << '\n';
+    }
+    std::cout << (problems.empty() && !command.as_json ? "no problems found\n" : "");
+    return problems.empty() ? 0 : 1;
+}
+
+} // namespace janus::tool

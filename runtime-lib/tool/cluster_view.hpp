@@ -1,0 +1,64 @@
+#pragma once
+// ClusterView: the table of members at one moment. Members throw Problem.
+
+#include <algorithm>
+#include <set>
+
+#include "commands.hpp"
+#include "membership/roster.hpp"
+
+namespace janus::tool {
+
+struct ClusterView {
+    explicit ClusterView(OpenStore& store) : table(store.exchange({}))
+    {
+        auto found = detail::Roster::read(table.document);
+        if (!found || found->view == 0) {
+            throw Problem(
+                found ? "no cluster has used this store; start a program with --cluster NAME"
+                      : "the table of members is damaged, or of a newer Janus");
+        }
+        roster = *std::move(found);
+        std::ranges::copy_if(roster.members, std::back_inserter(living), &detail::Member::is_live);
+    }
+
+    detail::Heartbeat heartbeat(detail::NodeId node) const
+    {
+        auto const found = std::ranges::find(table.heartbeats, node, &detail::Heartbeat::node);
+        return found != table.heartbeats.end() ? *found : detail::Heartbeat();
+    }
+    bool is_silent(detail::NodeId node) const
+    {
+        return heartbeat(node).has_ended || heartbeat(node).age > 5'000;
+    }
+    detail::NodeReport report(detail::NodeId node) const
+    {
+        return detail::NodeReport::read(heartbeat(node).report);
+    }
+    detail::Member const& named(std::string const& name) const
+    {
+        if (roster.named(name) == nullptr) {
+            throw Problem("there is no node '" + name + "'; `janusc cluster nodes` lists them");
+        }
+        return *roster.named(name);
+    }
+    void check_type(std::string const& type) const
+    {
+        std::set<std::string> known;
+        for (detail::Member const& member : living) {
+            for (auto const& [name, revision] : member.types) {
+                known.insert(name.to_std());
+            }
+        }
+        if (!known.contains(type)) {
+            throw Problem("no node hosts grains of the type '" + type + "', only " +
+                          text_of(json::value_from(known)));
+        }
+    }
+
+    detail::TableResult table;
+    detail::Roster roster;
+    std::vector<detail::Member> living;
+};
+
+} // namespace janus::tool

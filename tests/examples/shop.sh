@@ -1,0 +1,7 @@
+#!/usr/bin/env bash
+# shop.sh SHOP: `./dev demo cluster` shows each cart on its node, and all on the last one.
+set -euo pipefail
+shown=$(bash "$(dirname "$0")/../../examples/shop/demo.sh" "$1")
+echo "$shown"
+[[ $shown != *failed* && $shown == *"(b) [ann: apples, pears]"* &&
+    $shown == *"(a) [ann: apples, pears] [bob: bread] [eve: eggs]"* ]]

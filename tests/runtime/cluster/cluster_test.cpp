@@ -1,0 +1,183 @@
+// Members, takeovers and moves in a simulated cluster. Some scenarios are bugs that others have
+// had.
+
+#include <catch2/catch.hpp>
+
+#include "node/cluster_member.hpp"
+#include "workload.hpp"
+
+namespace world_test {
+
+namespace {
+
+using janus::detail::Member;
+
+struct Grains : Cluster {
+    using Cluster::Cluster;
+
+    // From the first node; 0 only reads.
+    std::string ask(std::int64_t key, std::int64_t number, std::size_t from = 0)
+    {
+        return world.node(from).run([=] { return ask_port(janus::grain<Tally>(key), number); });
+    }
+    std::string move(std::int64_t key, janus::String node)
+    {
+        auto const moved = world.node(0).run(
+            [=] { return janus::cluster::migrate(janus::grain<Tally>(key), node); });
+        return moved.is_ok() ? "" : moved.error().name().to_std();
+    }
+    std::int64_t hosted(std::size_t node)
+    {
+        return world.member(node).placement().counts()["world_test.Tally"];
+    }
+    std::size_t count(Member::Status status) { return world.store().roster().count(status); }
+    std::int64_t now() { return clock.boot_nanoseconds() / 1'000'000; }
+};
+
+} // namespace
+
+TEST_CASE("under all faults callers see one grain, and their messages in order", "[cluster]")
+{
+    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+        CAPTURE(seed);
+        CHECK(run_workload(seed) == "");
+    }
+}
+
+TEST_CASE("planted bugs of a cluster are found within 200 seeds", "[cluster]")
+{
+    using Site = janus::Faults::Site;
+    for (auto const& [bug, finding] :
+         {std::pair{Site::bug_serves_alone, "a node serves that is no member"},
+          {Site::bug_answers_without_lease, "an answer is stale"},
+          {Site::bug_takes_from_living, "a grain is taken from a member"},
+          {Site::bug_leaves_early, "messages are out of order"}}) {
+        std::string found;
+        for (std::uint64_t seed = 1; seed <= 200 && found.empty(); ++seed) {
+            found = run_workload(seed, bug);
+        }
+        CHECK(found == finding);
+    }
+}
+
+TEST_CASE("a grain is back soon after its process or its machine has died", "[cluster]")
+{
+    for (bool const with_machine : {false, true}) {
+        Grains sim(7, 3);
+        REQUIRE(sim.move(1, "node-2") == "");
+        REQUIRE(sim.ask(1, 1) == "1");
+        sim.pass(janus::seconds(6));
+        sim.world.crash(1, with_machine);
+        std::int64_t const crashed = sim.now();
+        CHECK(sim.ask(1, 0) == "NodeLost");
+        CHECK(sim.ask(1, 0) == "1");
+        CHECK(sim.now() - crashed < (with_machine ? 5'000 : 1'500));
+        CHECK(sim.world.node(0).run(&janus::cluster::nodes).len() == 2);
+        CHECK(sim.finish() == "");
+    }
+}
+
+TEST_CASE("a node that was declared dead begins anew, and its plain actors live on", "[cluster]")
+{
+    Grains sim(2, 3);
+    auto const actor = sim.world.node(1).spawn<Port>();
+    REQUIRE(sim.move(1, "node-2") == "");
+    REQUIRE(sim.ask(1, 1) == "1");
+    sim.world.freeze(1, janus::seconds(30));
+    sim.pass(janus::seconds(10));
+    CHECK(sim.ask(1, 2) == "2");
+    sim.pass(janus::seconds(25));
+    CHECK(sim.log.has("this node 'node-2' is declared dead by votes"));
+    CHECK(sim.ask(1, 0, 1) == "2");
+    CHECK(actor.is_alive());
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("one bad link evicts nobody of three, and one of two", "[cluster]")
+{
+    for (std::size_t const nodes : {3U, 2U}) {
+        Grains sim(3, nodes);
+        sim.world.cut(0, 1);
+        sim.pass(janus::seconds(40));
+        CHECK(sim.count(Member::dead) == 3 - nodes);
+        CHECK(sim.finish() == "");
+    }
+}
+
+TEST_CASE("without the store reads go on, from any node, until its patience is over", "[cluster]")
+{
+    Grains sim(4, 3);
+    REQUIRE(sim.move(1, "node-2") == "");
+    REQUIRE(sim.ask(1, 1) == "1");
+    for (std::size_t const node : sim.world.living()) {
+        sim.world.store().cut(node);
+    }
+    sim.pass(janus::seconds(100));
+    CHECK(sim.ask(1, 0, 2) == "1");
+    sim.pass(janus::seconds(25));
+    CHECK(sim.ask(1, 0) == "Timeout");
+    sim.world.heal();
+    CHECK(sim.ask(1, 2) == "2");
+    CHECK(sim.count(Member::dead) == 0);
+}
+
+TEST_CASE("a minority waits until the others must have stopped", "[cluster]")
+{
+    Grains sim(5, 3);
+    sim.world.crash(1, true);
+    sim.world.crash(2, true);
+    CHECK(sim.world.run_until_whole());
+    CHECK(sim.now() > 120'000);
+    CHECK(sim.ask(1, 1) == "1");
+}
+
+TEST_CASE("after a power cut a new node need not wait again", "[cluster]")
+{
+    Grains sim(6, 2);
+    REQUIRE(sim.ask(1, 1) == "1");
+    sim.world.crash(0, true);
+    sim.world.crash(1, true);
+    sim.clock.advance_to(200'000'000'000);
+    CHECK(sim.ask(1, 0, sim.world.start_another()) == "1");
+    CHECK(sim.now() < 209'000);
+}
+
+TEST_CASE("nodes that start in the same instant make one cluster, whichever answer is lost",
+          "[cluster]")
+{
+    World::Settings settings = Cluster::settings(3, "none");
+    while (++settings.failing_exchange < 30) {
+        Grains sim(8, settings);
+        CHECK((sim.count(Member::active) == 3 && sim.now() < 5'000));
+    }
+}
+
+TEST_CASE("a new node is filled, and one that drains is emptied", "[cluster]")
+{
+    Grains sim(9, 2);
+    for (std::int64_t key = 0; key < 100; ++key) {
+        REQUIRE(sim.ask(key, 1) == "1");
+    }
+    CHECK(sim.hosted(1) > 35);
+    sim.world.start_another();
+    sim.pass(janus::seconds(200));
+    CHECK((sim.hosted(2) >= 26 && sim.hosted(2) < 34));
+    sim.world.drain(1);
+    sim.pass(janus::seconds(5));
+    CHECK(sim.hosted(0) + sim.hosted(2) == 100);
+    CHECK(sim.move(1, "node-2") == "unknown_node");
+}
+
+TEST_CASE("a node forgets the grains of others that it no longer uses", "[cluster]")
+{
+    Grains sim(10, 2);
+    REQUIRE(sim.move(1, "node-2") == "");
+    REQUIRE(sim.ask(1, 1) == "1");
+    auto const address = sim.world.node(0).grain<Tally>(1).address();
+    sim.pass(janus::seconds(1));
+    CHECK(address.cell->generation == address.generation);
+    sim.pass(janus::seconds(125));
+    CHECK(address.cell->generation != address.generation);
+}
+
+} // namespace world_test

@@ -1,0 +1,127 @@
+#include "workload.hpp"
+
+#include "node/cluster_member.hpp"
+
+namespace world_test {
+
+janus::Behaviour Tally::run(janus::Mailbox<PortMsg>& inbox)
+{
+    for (;;) {
+        PortMsg& message = co_await inbox.next();
+        auto& [number, reply] = janus::as<PortMsg::Count>(message);
+        if (number != 0) {
+            auto const before = last.get(number >> 32);
+            count = before && *before >= number ? INT64_MIN : count + 1;
+            last.set(number >> 32, number);
+        }
+        if (reply) {
+            reply.send(count);
+        }
+    }
+}
+
+namespace {
+
+class Workload {
+public:
+    Workload(std::uint64_t seed, std::optional<janus::Faults::Site> planted)
+        : random_(janus::detail::mixed(seed)), sim_(seed, settings(planted))
+    {}
+
+    std::string run()
+    {
+        World& world = sim_.world;
+        for (std::size_t const node : world.living()) {
+            janus::detail::start_function(world.node(node).runtime(), call(node), true);
+        }
+        sim_.pass(janus::seconds(may_lose_ ? 61 : 36));
+        is_over_ = true;
+        world.heal();
+        note(world.run_until_whole() ? "" : "the nodes have not come together again");
+        sim_.pass(janus::seconds(5));
+        for (std::size_t key = 0; key < grains; ++key) {
+            note(world.node(0).run([&] { return ask(key, 0); }));
+            note(seen_[key] > sent_[key]                 ? "a message has come twice"
+                 : seen_[key] < sent_[key] && !may_lose_ ? "a message is lost"
+                                                         : "");
+        }
+        std::string const violation = sim_.finish();
+        return violation.empty() ? problem_ : violation;
+    }
+
+private:
+    static constexpr std::size_t grains = 6;
+
+    World::Settings settings(std::optional<janus::Faults::Site> planted)
+    {
+        std::string kinds = "none";
+        for (char const* const kind : {"yield", "wake", "late", "sleep", "store", "net", "freeze",
+                                       "move", "drain", "crash", "partition"}) {
+            kinds += random_.next() >> 63 != 0 ? std::string(",") + kind : "";
+        }
+        World::Settings made = Cluster::settings(3 + random_.next() % 5, kinds, planted);
+        made.faults.always = true;
+        made.options.cluster.store_patience = janus::seconds(15);
+        may_lose_ = made.faults.crash || made.faults.partition;
+        return made;
+    }
+
+    // Half of the grains are rarely written: one that waits for a commit hides late answers.
+    janus::Behaviour call(std::size_t node)
+    {
+        auto number = static_cast<std::int64_t>(node << 32);
+        while (sim_.clock.boot_nanoseconds() < 33'000'000'000 && !is_over_ &&
+               !sim_.world.member(node).placement().is_draining) {
+            std::size_t const key = random_.next() % grains;
+            bool const writes = random_.next() % (key % 2 == 0 ? 2 : 8) == 0;
+            for (std::uint64_t more = writes ? random_.next() % 4 : 0; more > 0; --more) {
+                ++sent_[key];
+                janus::grain<Tally>(key).tell(PortMsg::Count{++number, {}});
+                auto pause = janus::sleep(janus::milliseconds(1));
+                co_await pause;
+            }
+            auto asking = ask(key, writes ? ++number : 0);
+            std::string const failure = co_await asking;
+            note(may_lose_ ? "" : failure);
+            auto pause = janus::sleep(janus::milliseconds(1 << random_.next() % 11));
+            co_await pause;
+        }
+    }
+
+    // No answer may be older than one that anybody had when the call began.
+    janus::Task<std::string> ask(std::size_t key, std::int64_t number)
+    {
+        std::int64_t const least = seen_[key] + (number != 0 ? 1 : 0);
+        sent_[key] += number != 0 ? 1 : 0;
+        auto asking = janus::grain<Tally>(key).ask(PortMsg::Count{number, {}},
+                                                   janus::seconds(may_lose_ && !is_over_ ? 1 : 30));
+        janus::Result<std::int64_t> const answer = co_await asking;
+        if (answer.is_error()) {
+            co_return "a call has failed with " + answer.error().name().to_std();
+        }
+        note(*answer < 0       ? "messages are out of order"
+             : *answer < least ? "an answer is stale"
+                               : "");
+        seen_[key] = std::max(seen_[key], *answer);
+        co_return "";
+    }
+
+    void note(std::string const& problem) { problem_ = problem_.empty() ? problem : problem_; }
+
+    janus::detail::SeededRandom random_;
+    bool may_lose_ = false;
+    bool is_over_ = false;
+    std::array<std::int64_t, grains> sent_{};
+    std::array<std::int64_t, grains> seen_{};
+    std::string problem_;
+    Cluster sim_;
+};
+
+} // namespace
+
+std::string run_workload(std::uint64_t seed, std::optional<janus::Faults::Site> planted)
+{
+    return Workload(seed, planted).run();
+}
+
+} // namespace world_test

@@ -1,0 +1,41 @@
+#pragma once
+// Callers on all nodes of a simulated cluster that write to and read from a few grains, while the
+// seed does its worst; what they see is checked as it happens.
+
+#include <optional>
+#include <string>
+
+#include <janus/grain.hpp>
+
+#include "../sim/sample_cluster.hpp"
+
+namespace world_test {
+
+// Counts the messages whose number is not 0. That is a caller, and below it a serial number.
+class Tally {
+public:
+    explicit Tally(std::int64_t) {}
+    janus::Behaviour run(janus::Mailbox<PortMsg>& inbox);
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("count", count);
+        archive& boost::serialization::make_nvp("last", last);
+    }
+
+private:
+    std::int64_t count = 0; // negative for good once a message has come out of order
+    janus::HashMap<std::int64_t, std::int64_t> last;
+};
+
+// The first thing that went wrong, or nothing. On 3 to 7 nodes; each of the kinds strikes in half
+// of the seeds.
+std::string run_workload(std::uint64_t seed, std::optional<janus::Faults::Site> planted = {});
+
+} // namespace world_test
+
+template <> struct janus::actor_traits<world_test::Tally> {
+    using message = wire_sample::PortMsg;
+    using key = std::tuple<std::int64_t>;
+    static constexpr std::string_view name = "world_test.Tally";
+};

@@ -1,0 +1,26 @@
+// sim_cluster: the workload of tests/runtime/cluster on many seeds; `./dev sim cluster`.
+
+#include <iostream>
+
+#include <CLI/CLI.hpp>
+
+#include "../runtime/cluster/workload.hpp"
+
+int main(int argc, char** argv)
+{
+    std::uint64_t first = 1;
+    std::uint64_t seeds = 1;
+    CLI::App app("Callers and grains on 3 to 7 simulated nodes, with all faults.");
+    app.add_option("--first,--seed", first);
+    app.add_option("--seeds", seeds);
+    CLI11_PARSE(app, argc, argv);
+    int failed = 0;
+    for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
+        if (std::string const problem = world_test::run_workload(seed); !problem.empty()) {
+            std::cout << "seed " << seed << ": " << problem << std::endl;
+            ++failed;
+        }
+    }
+    std::cout << seeds << " seeds from " << first << ", " << failed << " failed\n";
+    return failed == 0 ? 0 : 1;
+}

@@ -1,0 +1,118 @@
+#include "driver/tool_options.hpp"
+
+#include <utility>
+
+namespace janus::driver {
+
+namespace {
+
+CLI::App& add_tool(CLI::App& app, std::string const& name, std::string const& help,
+                   std::vector<std::string> const& actions, CommandLine& line, std::string& format)
+{
+    CLI::App& command = *app.add_subcommand(name, help);
+    command.add_option("ACTION", line.action)
+        ->required()
+        ->check(CLI::IsMember(actions))
+        ->type_name("");
+    // As an option of their own, words such as [1,2] would be taken apart.
+    command.allow_extras();
+    command.add_flag_callback(
+        "--json", [&format] { format = "json"; }, "Print a line of JSON for each result");
+    command.parse_complete_callback([&line, &command] {
+        bool is_literal = false;
+        for (std::string const& word : command.remaining()) {
+            if (!is_literal && word.starts_with("--") && word != "--")
+                throw CLI::ExtrasError({word});
+            if (word != "--" || std::exchange(is_literal, true))
+                line.operands.push_back(word);
+        }
+    });
+    return command;
+}
+
+void add_store(CLI::App& command, CommandLine& line)
+{
+    command.callback([&line] { line.command = Command::state; });
+    command.add_option("--store", line.store, "A file or postgresql://... (default: JANUS_STORE)")
+        ->type_name("WHERE");
+}
+
+void add_state(CLI::App& app, CommandLine& line, std::string& format)
+{
+    CLI::App& command =
+        add_tool(app, "state", "Look at or change what grains have stored",
+                 {"ls", "get", "set", "rm", "verify", "dump", "restore"}, line, format);
+    add_store(command, line);
+    command.footer(
+        "  ls [TYPE]                   the types, or the keys of one\n"
+        "  get TYPE KEY...             a state\n"
+        "  set TYPE KEY... FIELD JSON  changes one field, unless a program has the grain\n"
+        "  rm TYPE KEY...              erases a state, likewise\n"
+        "  verify                      reads all states and compares their checksums\n"
+        "  dump > FILE                 a backup, also while programs run\n"
+        "  restore FILE                adds the states that the store lacks\n\n"
+        "Exit codes: 0 fine, 1 some states are damaged, 2 it could not be done.");
+}
+
+void add_cluster(CLI::App& app, CommandLine& line, std::string& format)
+{
+    CLI::App& command =
+        add_tool(app, "cluster", "Look at the nodes of a cluster, move grains, drain nodes",
+                 {"status", "nodes", "grains", "where", "events", "doctor", "move", "drain",
+                  "evict", "freeze", "unfreeze"},
+                 line, format);
+    add_store(command, line);
+    command.footer("  status, nodes, grains [TYPE]  as of their last heartbeats\n"
+                   "  where TYPE KEY...             the node of a grain\n"
+                   "  events                        who joined, left and died\n"
+                   "  doctor                        silent nodes, bad links, unsafe standbys\n"
+                   "  move TYPE KEY... NODE         as cluster.migrate\n"
+                   "  drain NODE                    as SIGTERM: its grains move, then it ends\n"
+                   "  evict NODE                    declares a node dead that you know is gone\n"
+                   "  freeze, unfreeze              whether grains move to fill a new node\n\n"
+                   "Exit codes: 0 fine, 1 doctor has found something, 2 it could not be done.");
+}
+
+void add_cert(CLI::App& app, CommandLine& line)
+{
+    CLI::App& command =
+        *app.add_subcommand("cert", "Make a test authority and a certificate for --tls");
+    for (char const* const name : {"CLUSTER", "FOLDER"})
+        command
+            .add_option_function<std::string>(
+                name, [&line](auto const& word) { line.operands.push_back(word); })
+            ->required()
+            ->type_name("");
+    command.callback([&line] {
+        line.command = Command::state;
+        line.action = "cert";
+    });
+}
+
+void add_schema(CLI::App& app, CommandLine& line, std::string& format)
+{
+    CLI::App& command =
+        add_tool(app, "schema", "What grains store, and what a new version would lose",
+                 {"show", "diff"}, line, format);
+    command.callback([&line] { line.command = Command::schema; });
+    command.add_option("--module-root", line.options.load.module_root, "As for compile")
+        ->type_name("DIR");
+    command.add_option("-I", line.options.load.include_folders, "As for compile")
+        ->allow_extra_args(false)
+        ->type_name("DIR");
+    command.footer("  show FILE...   the schemas of a program, as JSON\n"
+                   "  diff OLD NEW   each is a Janus file, with its imports, or such JSON\n\n"
+                   "Exit codes: 0 fine, 1 data would be lost, 2 it could not be done.");
+}
+
+} // namespace
+
+void add_tools(CLI::App& app, CommandLine& line, std::string& format)
+{
+    add_state(app, line, format);
+    add_schema(app, line, format);
+    add_cluster(app, line, format);
+    add_cert(app, line);
+}
+
+} // namespace janus::driver
