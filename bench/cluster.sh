@@ -21,10 +21,10 @@ janus() { # WORKLOAD [OPTION...]
     end_node far TERM
 }
 
-erlang() { # WORKLOAD
+erlang() { # WORKLOAD [OPTION...]
     command -v erlc >/dev/null || return 0
     [[ -f echo.beam ]] || erlc "$here/cluster/echo.erl"
-    HOME=$work erl -noshell -name "near$$@127.0.0.1" -s echo main "$1"
+    HOME=$work ERL_FLAGS="${*:2}" erl -noshell -name "near$$@127.0.0.1" -s echo main "$1"
 }
 
 local_ping() { "$bin/workloads/ping_pong" --workers 1 --log-level off "$@" 1 3000000 |
@@ -67,6 +67,7 @@ row() { # TITLE OURS [THEIRS]
 printf '%-52s%12s%12s%12s\n' microseconds median worst beside
 row "ask, beside Erlang" "janus ask" "erlang ask"
 row "send 64 bytes, beside Erlang" "janus send" "erlang send"
+row "the same, each with one worker" "janus send --workers 1" "erlang send +S 1"
 row "ask with TLS" "janus ask --tls tls"
 row "send with TLS" "janus send --tls tls"
 row "local message, beside no --cluster" "local_ping --cluster bench" local_ping

@@ -2,7 +2,7 @@
 # `dev`.
 
 packages=(
-    g++ cmake ninja-build ccache mold gdb procps
+    g++ cmake ninja-build ccache mold gdb procps curl openssl
     libboost1.81-dev libboost-serialization1.81-dev libboost-json1.81-dev
     libboost-stacktrace1.81-dev
     libfmt-dev libcli11-dev libsqlite3-dev libpq-dev zlib1g-dev libssl-dev

@@ -14,9 +14,11 @@ foreach(page IN LISTS pages)
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/fences.sh" "$<TARGET_FILE:janusc>" "${page}")
 endforeach()
 
-add_test(NAME "${JANUS_TEST_PREFIX}docs/commands of state.md"
-  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/transcript.sh" "$<TARGET_FILE:janusc>"
-          "${PROJECT_SOURCE_DIR}/docs/state.md")
+foreach(page state.md operating.md tour/14-cluster.md)
+  add_test(NAME "${JANUS_TEST_PREFIX}docs/commands of ${page}"
+    COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/transcript.sh" "$<TARGET_FILE:janusc>"
+            "${PROJECT_SOURCE_DIR}/docs/${page}")
+endforeach()
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES
   LABELS docs

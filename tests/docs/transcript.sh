@@ -1,15 +1,17 @@
 #!/usr/bin/env bash
 # transcript.sh JANUSC PAGE.md: follows a tutorial in one shell and one folder. A fence opens with
 #   ```janus NAME.jan   it is saved under that name
-#   ```console          lines that begin with `$ ` are run; the others are what they print
+#   ```console          lines that begin with `$ ` are run; the others are what they print, where
+#                       … is any text. One that ends in `&` starts a node, and is waited for.
 # $DATABASE is a new PostgreSQL. Without one it is a file, and success counts as skipped.
 set -uo pipefail
 
 PATH=$(dirname "$1"):$PATH
 page=$2
 server=$(realpath "$(dirname "$0")/../harness/postgresql.sh")
+source "$(dirname "$0")/../harness/nodes.sh"
 work=$(mktemp -d) && database=$(mktemp -d) || exit 2
-trap 'bash "$server" kill "$database"; rm -rf "$work" "$database"' EXIT
+trap 'jobs -p | xargs -r kill -9; bash "$server" kill "$database"; rm -rf "$work" "$database"' EXIT
 cd "$work" || exit 2
 
 DATABASE="postgresql:///postgres?user=janus&host=$database"
@@ -17,7 +19,22 @@ bash "$server" start "$database"
 verdict=$?
 ((verdict == 0)) || DATABASE=other.db
 
-fence=
+obey() {
+    [[ $1 == *'&' ]] || { eval "$1"; return; }
+    eval "$1" 2>"$((++nodes)).log"
+    await has_said $nodes "this node .* is up"
+}
+
+matches() {
+    local wanted said
+    while IFS= read -r wanted; do
+        wanted=$(printf '%s' "$wanted" | sed 's/[][\\*?(]/\\&/g; s/…/*/g')
+        IFS= read -r -u 3 said && [[ $said == $wanted ]] || return 1
+    done <wanted
+    ! read -r -u 3
+} 3<said
+
+nodes=0 fence=
 while IFS= read -r line; do
     if [[ $line == '```'* ]]; then
         fence=${line#'```'}
@@ -26,7 +43,8 @@ while IFS= read -r line; do
         echo "$line" >>"${fence#janus }"
     elif [[ $fence == console ]]; then
         echo "$line" >>wanted
-        [[ $line != '$ '* ]] || { echo "$line" && eval "${line#'$ '}"; } >>said 2>&1 </dev/null
+        [[ $line != '$ '* ]] || { echo "$line" && obey "${line#'$ '}"; } >>said 2>&1 </dev/null
     fi
 done <"$page"
-diff wanted said && exit $verdict
+! matches || exit $verdict
+diff wanted said

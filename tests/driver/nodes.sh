@@ -85,4 +85,8 @@ expect_output "$first"
 run test --sim --nodes 3 --seed 1 spread.jan
 grep -q 'some were elsewhere: true' output || fail "the nodes share a variable: $(cat output)"
 
+run test --sim --nodes 3 --seeds 10 --faults yield,wake,late "$here/cluster.jan"
+expect_code 0
+[[ "$(cat output)" == "10 seeds passed"* ]] || fail "$(cat output)"
+
 finish

@@ -15,11 +15,17 @@ int main(int argc, char** argv)
     app.add_option("--seeds", seeds);
     CLI11_PARSE(app, argc, argv);
     int failed = 0;
+    std::vector<std::string> log;
     for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
-        if (std::string const problem = world_test::run_workload(seed); !problem.empty()) {
+        if (std::string const problem =
+                world_test::run_workload(seed, {}, seeds == 1 ? &log : nullptr);
+            !problem.empty()) {
             std::cout << "seed " << seed << ": " << problem << std::endl;
             ++failed;
         }
+    }
+    for (std::string const& line : log) {
+        std::cout << line << '\n';
     }
     std::cout << seeds << " seeds from " << first << ", " << failed << " failed\n";
     return failed == 0 ? 0 : 1;

@@ -115,7 +115,7 @@ message: values seams observe memory scheduler
 actor: values seams observe memory scheduler message
 task: values seams memory scheduler message actor
 wire: values seams codec memory scheduler message actor
-peer: values codec seams message actor wire
+peer: values codec seams scheduler message actor wire
 store: values seams codec
 grain: values codec seams memory scheduler message actor task store
 transport: seams

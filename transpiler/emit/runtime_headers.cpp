@@ -18,7 +18,7 @@ struct Header {
 constexpr std::array headers{
     Header{"cancel_token.hpp", " CancelToken CancellationError "},
     Header{"channel.hpp", " Channel ChannelError channel_closed "},
-    Header{"cluster.hpp", " cluster "},
+    Header{"cluster.hpp", " cluster ClusterEvent "},
     Header{"context.hpp", " CapabilityError Context "},
     Header{"detail/codec/stored_field.hpp", " local_field stored_field "},
     Header{"detail/files/c_style.hpp",

@@ -55,6 +55,44 @@ private:
     std::uint8_t before_ = 0; // whether others wait for the cell
 };
 
+// `cluster.Event`.
+struct ClusterEvent {
+    struct Up { // it is a member
+        String node;
+        template <class Archive> void serialize(Archive& archive, unsigned)
+        {
+            archive& boost::serialization::make_nvp("node", node);
+        }
+    };
+    struct Draining { // and will leave
+        String node;
+        template <class Archive> void serialize(Archive& archive, unsigned)
+        {
+            archive& boost::serialization::make_nvp("node", node);
+        }
+    };
+    struct Down { // by `shutdown`, `votes`, `proof`, `silence` or `operator`
+        String node;
+        String reason;
+        template <class Archive> void serialize(Archive& archive, unsigned)
+        {
+            archive& boost::serialization::make_nvp("node", node);
+            archive& boost::serialization::make_nvp("reason", reason);
+        }
+    };
+    struct Cut { // this node was declared dead, and joins again
+        template <class Archive> void serialize(Archive&, unsigned) {}
+    };
+
+    enum class Case : std::uint8_t { Up, Draining, Down, Cut };
+    Variant<Up, Draining, Down, Cut> value;
+};
+
+template <> struct type_info<ClusterEvent> {
+    static constexpr std::string_view name = "ClusterEvent";
+    static constexpr std::array<std::string_view, 4> cases{"Up", "Draining", "Down", "Cut"};
+};
+
 namespace detail {
 Task<Option<String>> node_of(Address actor);
 Task<Result<void, Error>> migrate(Address grain, String node);
@@ -80,6 +118,8 @@ inline Running run()
 List<String> nodes();
 
 String here();
+// The actor, which is on this node, gets `Up` for each member and then every change, until it ends.
+void watch(ActorRef<ClusterEvent> const& actor);
 
 // The node of an actor, or the one that a grain's messages go to; it does not wake the grain.
 // Nothing if that node is gone, or cannot be found out within five seconds.

@@ -47,6 +47,21 @@ public:
             release();
         }
     }
+    SuspendedTimer suspend() noexcept
+    {
+        disarm(*this);
+        SuspendedTimer timer{nullptr, due};
+        if (armed_.exchange(false, std::memory_order_acq_rel)) {
+            timer.envelope.reset(std::exchange(envelope_, nullptr));
+            release();
+        }
+        return timer;
+    }
+    // Before it is started.
+    std::string_view message() const
+    {
+        return envelope_->operations->case_name(envelope_->payload());
+    }
     // Nobody but the caller holds it.
     bool is_over() const noexcept { return owners.load(std::memory_order_acquire) == 1; }
 
@@ -77,11 +92,16 @@ namespace {
 // A delayed message to itself, as the sending incarnation holds it.
 class OwnDelayedSend final : public OwnTimer {
 public:
-    explicit OwnDelayedSend(DelayedSend& sending) : sending_(sending) { sending_.share(); }
+    explicit OwnDelayedSend(DelayedSend& sending) : sending_(sending)
+    {
+        sending_.share();
+        message = sending_.message();
+    }
     ~OwnDelayedSend() override { sending_.release(); }
 
     void cancel() noexcept override { sending_.cancel(); }
     bool is_over() const noexcept override { return sending_.is_over(); }
+    SuspendedTimer suspend() noexcept override { return sending_.suspend(); }
 
 private:
     DelayedSend& sending_;
@@ -124,6 +144,27 @@ DelayedSend* send_later(Duration time, Address to, Envelope* envelope)
     bind_to_incarnation(*sending, to);
     sending->start(current_cell(), time);
     return sending;
+}
+
+void SuspendedTimer::Drop::operator()(Envelope* dropped) const noexcept
+{
+    drop_silently(dropped, AskError{AskError::Cancelled{}});
+}
+
+void resume_timer(Address actor, SuspendedTimer timer)
+{
+    struct Resume final : Call {
+        SuspendedTimer timer;
+        void run(Cell& cell) override
+        {
+            Duration const left =
+                milliseconds(std::max<std::int64_t>(timer.due - now_milliseconds(cell), 0));
+            send_later(left, address_of(cell), timer.envelope.release())->release();
+        }
+    };
+    auto const resume = std::make_shared<Resume>();
+    resume->timer = std::move(timer);
+    post_call(actor, resume);
 }
 
 void cancel_delayed(DelayedSend* sending) noexcept

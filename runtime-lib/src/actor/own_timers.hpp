@@ -1,7 +1,7 @@
 #pragma once
 // OwnTimers: the delayed messages of an actor to itself. They belong to the incarnation that sent
 // them: after a crash, a restart or a grain's sleep none arrives any more, also if it waits in the
-// mailbox already. Only in the actor's own turn.
+// mailbox already. A grain that moves takes them along. Only in the actor's own turn.
 
 #include <algorithm>
 #include <cstddef>
@@ -9,7 +9,21 @@
 #include <utility>
 #include <vector>
 
+#include <janus/detail/message/address.hpp>
+
 namespace janus::detail {
+
+// A delayed message that is on no wheel.
+struct SuspendedTimer {
+    struct Drop {
+        void operator()(Envelope* envelope) const noexcept;
+    };
+    std::unique_ptr<Envelope, Drop> envelope;
+    std::int64_t due = 0;
+};
+
+// It becomes one of the actor's own. Any thread.
+void resume_timer(Address actor, SuspendedTimer timer);
 
 // A delayed message, as its sender holds it.
 class OwnTimer {
@@ -22,6 +36,10 @@ public:
     // The message is taken back, unless it is being handled or has been.
     virtual void cancel() noexcept = 0;
     virtual bool is_over() const noexcept = 0;
+    // Without an envelope if it has fired or was cancelled.
+    virtual SuspendedTimer suspend() noexcept = 0;
+    // The name of its case.
+    std::string_view message;
 };
 
 class OwnTimers {
@@ -38,6 +56,27 @@ public:
     {
         return std::all_of(timers_.begin(), timers_.end(),
                            [](auto const& one) { return one->is_over(); });
+    }
+    std::vector<std::string_view> messages() const
+    {
+        std::vector<std::string_view> names;
+        for (auto const& timer : timers_) {
+            names.push_back(timer->message);
+        }
+        return names;
+    }
+    // Those with one of these messages are cancelled instead.
+    std::vector<SuspendedTimer> suspend_all_but(std::vector<std::string_view> const& names)
+    {
+        std::vector<SuspendedTimer> suspended;
+        for (auto const& timer : std::exchange(timers_, {})) {
+            if (std::ranges::count(names, timer->message) != 0) {
+                timer->cancel();
+            } else if (SuspendedTimer one = timer->suspend(); one.envelope) {
+                suspended.push_back(std::move(one));
+            }
+        }
+        return suspended;
     }
     void cancel() noexcept
     {

@@ -31,7 +31,7 @@ void ByteCursor::fail()
 }
 
 // Refuses bits beyond the 128th and forms longer than needed: one value has one encoding.
-u128 ByteCursor::varint()
+u128 ByteCursor::long_varint()
 {
     u128 value = 0;
     for (std::size_t i = 0; i < rest_.size() && i < 19; ++i) {
@@ -40,7 +40,7 @@ u128 ByteCursor::varint()
         if (i == 18 && bits > 3) {
             break;
         }
-        value |= bits << (7 * i);
+        value |= i < 9 ? u128{static_cast<std::uint64_t>(bits) << (7 * i)} : bits << (7 * i);
         if ((byte & 0x80) == 0) {
             if (i > 0 && byte == 0) {
                 break;

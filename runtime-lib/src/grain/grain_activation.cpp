@@ -241,6 +241,13 @@ DeactivationReason GrainActivation::end_reason() const
     return host_.is_stopping() ? DeactivationReason::shutdown : now_->reason;
 }
 
+void GrainActivation::deactivated()
+{
+    if (route_) {
+        route_->deactivated();
+    }
+}
+
 Option<String> GrainActivation::destination() const
 {
     return route_ ? route_->destination() : none;

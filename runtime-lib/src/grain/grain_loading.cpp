@@ -72,6 +72,7 @@ bool GrainActivation::is_loaded() const
 
 void GrainActivation::check_loaded()
 {
+    may_answer(); // the row may have shown that it never will
     LoadResult& result = now_->load->result;
     if (result.status == StoreStatus::done && !now_->stored.load(result.row)) {
         result.status = StoreStatus::unavailable;
@@ -185,6 +186,9 @@ bool GrainActivation::migrate(Grain& grain, StoreRow const& row)
 void GrainActivation::activated()
 {
     cell_.runtime->metrics.count("activations_total", {{"type", type_.name}, {"outcome", "ok"}});
+    if (route_) {
+        route_->activated();
+    }
     if (may_answer()) {
         now_->effects.release();
     }

@@ -34,6 +34,9 @@ public:
     // -- while it is awake
     // Its row, or that of an older name.
     virtual void load(StoreKey key, Store::Loaded done) = 0;
+    // After the hooks of these names.
+    virtual void activated() = 0;
+    virtual void deactivated() = 0;
     // Whether it may answer.
     virtual Permit permit() = 0;
     // Between two messages, before the mailbox is looked at. True: it is to sleep now, and move.

@@ -188,12 +188,15 @@ void ClusterMember::roster_changed(Roster const& roster, NodeId self)
             bool const may_dial = roster.is_active(self) && member.status == Member::active;
             peers_.joined(member.id, may_dial ? member.address.to_std() : "");
         }
+    }
+    placement_.set_roster(roster);
+    for (Member const& member : roster.members) {
         Member const* const known = before->find(member.id);
         if (known != nullptr ? known->status_text() != member.status_text() : member.is_live()) {
             announce(member);
+            tell_watchers_of(member, before->is_active(member.id));
         }
     }
-    placement_.set_roster(roster);
     balancer_.obey(roster.settings);
     if (roster.is_active(self) && roster.find(self)->is_draining) {
         request_end();
@@ -221,6 +224,39 @@ void ClusterMember::announce(Member const& member)
         runtime_.log().write(
             usual,
             who + (member.is_draining ? " is draining" : " is up at " + member.address.to_std()));
+    }
+}
+
+void ClusterMember::add_watcher(ActorRef<ClusterEvent> const& actor)
+{
+    runtime_.begin_pending();
+    net_.after(0, [this, actor] {
+        std::erase_if(watchers_, [&](auto const& one) { return one == actor || !one.is_alive(); });
+        watchers_.push_back(actor);
+        auto const roster = placement_.roster();
+        for (Member const& member : roster->members) {
+            if (member.status == Member::active) {
+                actor.tell(ClusterEvent::Up{member.name});
+            }
+        }
+        runtime_.end_pending();
+    });
+}
+
+void ClusterMember::tell_watchers_of(Member const& member, bool was_active)
+{
+    std::erase_if(watchers_, [](auto const& one) { return !one.is_alive(); });
+    for (ActorRef<ClusterEvent> const& watcher : watchers_) {
+        if (member.status == Member::active && !was_active) {
+            watcher.tell(ClusterEvent::Up{member.name});
+        }
+        if (member.status == Member::active && member.is_draining) {
+            watcher.tell(ClusterEvent::Draining{member.name});
+        } else if (was_active && member.id == peers_.self()) {
+            watcher.tell(ClusterEvent::Cut{});
+        } else if (was_active) {
+            watcher.tell(ClusterEvent::Down{member.name, member.reason});
+        }
     }
 }
 

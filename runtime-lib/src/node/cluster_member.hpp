@@ -2,6 +2,7 @@
 // ClusterMember: what a node has only under `--cluster`, put together: network, peers, membership
 // and placement. It outlives the node's runtime. Any thread but the network's.
 
+#include <janus/cluster.hpp>
 #include <janus/options.hpp>
 
 #include "membership/membership.hpp"
@@ -32,6 +33,7 @@ public:
 
     bool is_member() { return placement_.roster()->is_live(lease_.holder()); }
     String name();
+    void add_watcher(ActorRef<ClusterEvent> const& actor);
     Peers& peers() noexcept { return peers_; }
     Placement& placement() noexcept { return placement_; }
 
@@ -46,6 +48,7 @@ private:
 
     Member describe_self();
     void announce(Member const& member);
+    void tell_watchers_of(Member const& member, bool was_active);
     std::string obstacle();
 
     Options const& options_;
@@ -60,6 +63,7 @@ private:
     Balancer balancer_;
     std::unique_ptr<AdminServer> admin_;
     std::unique_ptr<Membership> membership_;
+    std::vector<ActorRef<ClusterEvent>> watchers_; // on the network's thread
 
     std::atomic<bool> is_ending_{false};
     std::atomic<bool> has_drained_{false};

@@ -91,6 +91,14 @@ String cluster::here()
     return detail::own_member() != nullptr ? detail::own_member()->name() : "local";
 }
 
+void cluster::watch(ActorRef<ClusterEvent> const& actor)
+{
+    if (detail::own_member() != nullptr) {
+        return detail::own_member()->add_watcher(actor);
+    }
+    actor.tell(ClusterEvent::Up{here()});
+}
+
 List<String> cluster::nodes()
 {
     if (detail::own_member() == nullptr) {

@@ -38,8 +38,9 @@ void append_message(std::string& frames, std::string_view head, std::string_view
 
 void FrameReader::add(std::string_view piece)
 {
-    bytes_.erase(0, read_);
-    read_ = 0;
+    if (read_ >= bytes_.size() / 2) {
+        bytes_.erase(0, std::exchange(read_, 0));
+    }
     bytes_ += piece;
 }
 

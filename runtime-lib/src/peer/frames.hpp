@@ -45,6 +45,7 @@ struct Hello {
     String cluster;
     std::uint64_t node = 0;
     std::uint64_t to = 0;       // another node may have the address by now
+    std::uint64_t attempt = 0;  // rises; the hello of an earlier one may come later
     bool probes = false;        // the connection is for those
     std::uint64_t received = 0; // bytes of the other side, over all streams
     std::uint64_t types = 0;    // a digest of the messages that this node knows
@@ -55,6 +56,7 @@ struct Hello {
         archive& boost::serialization::make_nvp("cluster", cluster);
         archive& boost::serialization::make_nvp("node", node);
         archive& boost::serialization::make_nvp("to", to);
+        archive& boost::serialization::make_nvp("attempt", attempt);
         archive& boost::serialization::make_nvp("probes", probes);
         archive& boost::serialization::make_nvp("received", received);
         archive& boost::serialization::make_nvp("types", types);
@@ -90,6 +92,7 @@ struct MessageHead {
     String type;
     std::uint32_t revision = 0;
     List<ActorName> callers; // see remote_chain.hpp
+    std::int64_t delay = 0;  // of a timer that moves with its grain, in milliseconds
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -97,6 +100,7 @@ struct MessageHead {
         archive& boost::serialization::make_nvp("type", type);
         archive& boost::serialization::make_nvp("revision", revision);
         archive& boost::serialization::make_nvp("callers", callers);
+        archive& boost::serialization::make_nvp("delay", delay);
     }
 };
 

@@ -5,6 +5,7 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 
+#include "actor/turn.hpp"
 #include "message/backpressure.hpp"
 #include "message/inbox_level.hpp"
 #include "wire/message_types.hpp"
@@ -25,6 +26,7 @@ Peer::Peer(Cell& cell, Peers& peers, NodeId node, ReferenceTable& references)
       former_generation_(cell.generation.load(std::memory_order_relaxed))
 {
     cell.kind.store(&peer_kind, std::memory_order_relaxed);
+    cell.idleness.store(in_background, std::memory_order_relaxed); // also if it is lost at once
     cell.generation.store(own_generation, std::memory_order_release);
 }
 
@@ -47,7 +49,7 @@ Turn Peer::handle(std::unique_ptr<Signal> signal)
     } else {
         answer_for_lost(*signal);
     }
-    if (session_.unwritten() + session_.to_confirm() >= large_write) {
+    if (session_.unwritten() >= large_write) {
         flush();
     }
     return Turn::goes_on;
@@ -57,8 +59,8 @@ bool Peer::has_work() noexcept
 {
     bool const has_room_again =
         std::ranges::any_of(full_here_, [](Full const& full) { return has_capacity(full.actor); });
-    return session_.unwritten() != 0 || session_.unconfirmed() != unconfirmed_.load() ||
-           has_room_again ||
+    return has_unread_ || session_.unwritten() != 0 ||
+           session_.unconfirmed() != unconfirmed_.load() || has_room_again ||
            (waits_for_soon_ ? soon_.fired.load(std::memory_order_acquire)
                             : session_.to_confirm() != 0 || !full_here_.empty()) ||
            (redial_after_ != 0 && redial_.fired.load(std::memory_order_acquire));
@@ -73,9 +75,18 @@ void Peer::flush()
 
 Turn Peer::work()
 {
+    if (has_unread_) {
+        take_frames(turn_budget - 1);
+    }
     report_room();
+    if (session_.unwritten() != 0 && !is_awaited_ &&
+        pacing_.waits_for_more(cell(), session_.unwritten())) {
+        return Turn::over;
+    }
     bool const is_due = soon_.fired.exchange(false, std::memory_order_acq_rel);
-    is_due || session_.unwritten() != 0 ? flush() : show_unconfirmed();
+    is_due || session_.unwritten() != 0 || session_.to_confirm() >= large_write
+        ? flush()
+        : show_unconfirmed();
     waits_for_soon_ = waits_for_soon_ && !is_due;
     if (!waits_for_soon_ && (session_.to_confirm() != 0 || !full_here_.empty())) {
         waits_for_soon_ = true;
@@ -85,6 +96,13 @@ Turn Peer::work()
     if (redial_after_ != 0 && redial_.fired.load(std::memory_order_acquire)) {
         redial_.fired.store(false, std::memory_order_relaxed);
         dial();
+    }
+    // Receivers handle a few messages while those are in the cache; others have their turn too.
+    if (has_unread_ && pacing_.gives_way(cell())) {
+        return Turn::over;
+    }
+    if (std::exchange(is_awaited_, false)) {
+        pacing_.poll(cell(), session_);
     }
     return Turn::goes_on;
 }
@@ -142,9 +160,10 @@ void Peer::dialled(std::unique_ptr<Stream> stream)
 
 void Peer::accepted(std::unique_ptr<Stream> stream, std::uint64_t number, Hello const& hello)
 {
-    if (state_ != State::member) {
+    if (state_ != State::member || hello.attempt < attempt_) {
         return;
     }
+    attempt_ = hello.attempt;
     stream->write(to_frame(this->hello()));
     stream_ = number;
     reader_ = FrameReader();
@@ -198,6 +217,7 @@ Hello Peer::hello() const
     Hello hello;
     hello.cluster = String(peers_.cluster());
     hello.node = self_;
+    hello.attempt = stream_;
     hello.to = node_;
     hello.received = session_.received();
     hello.types = message_type_digest();
@@ -209,6 +229,7 @@ void Peer::disconnect()
     session_.disconnect();
     greeting_ = nullptr;
     stream_ = 0;
+    has_unread_ = false;
     if (state_ == State::member && self_ < node_) {
         redial_after_ = std::clamp(redial_after_ * 2, first_redial, last_redial);
         disarm(redial_);
@@ -218,17 +239,22 @@ void Peer::disconnect()
 
 void Peer::read(std::uint64_t stream, std::string_view piece)
 {
-    if (stream != stream_ || self_ != peers_.self()) {
+    if (stream != stream_) {
         return; // there is a newer one
     }
-    if (piece.empty()) {
-        return disconnect();
-    }
     reader_.add(piece);
-    while (std::optional<Frame> const frame = reader_.next()) {
-        if (!take(*frame)) {
-            break;
-        }
+    has_unread_ = true;
+    if (piece.empty()) {
+        take_frames(SIZE_MAX);
+        disconnect();
+    }
+}
+
+void Peer::take_frames(std::size_t most)
+{
+    for (; has_unread_ && most > 0; --most) {
+        std::optional<Frame> const frame = reader_.next();
+        has_unread_ = frame && self_ == peers_.self() && take(*frame);
     }
     if (reader_.failed()) {
         reject(Rejected::frame, "a frame of an impossible length; the connection is made anew");

@@ -14,6 +14,7 @@
 
 #include "actor/signal_body.hpp"
 #include "peer/frames.hpp"
+#include "peer/pacing.hpp"
 #include "peer/peers.hpp"
 #include "peer/session.hpp"
 #include "wire/message_codec.hpp"
@@ -35,6 +36,7 @@ public:
     bool has_room(Address to, bool is_strict) noexcept;
 
     // -- in its own turn
+    void send_message(Address to, Envelope* envelope, std::int64_t delay = 0);
     void tell(Address grain, GrainNote note);
     void joined(std::string address);
     void lost();
@@ -79,13 +81,13 @@ private:
     };
 
     void keep_calls(std::vector<RemoteCall> calls);
-    void send_message(Address to, Envelope* envelope);
     void send_signal(Signal& signal);
     void answer_for_lost(Signal& signal);
 
     Hello hello() const;
     void dial();
     void disconnect();
+    void take_frames(std::size_t most);
     bool take(Frame const& frame);
     bool take_hello(Frame const& frame);
     bool begin_session(std::unique_ptr<Stream> stream, Hello const& hello);
@@ -119,9 +121,13 @@ private:
     bool has_sent_types_ = false;
     bool has_compared_types_ = false;
     Session session_;
+    Pacing pacing_;
+    bool is_awaited_ = false;          // something that is not written yet
     std::uint64_t stream_ = 0;         // whose bytes count
+    std::uint64_t attempt_ = 0;        // the other side's last
     std::unique_ptr<Stream> greeting_; // dialled, and without an answer yet
     FrameReader reader_;
+    bool has_unread_ = false;
     Timer redial_;
     std::int64_t redial_after_ = 0; // milliseconds; 0: it is not waited for
 

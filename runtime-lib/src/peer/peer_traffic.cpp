@@ -24,7 +24,7 @@ void Peer::keep_calls(std::vector<RemoteCall> calls)
     }
 }
 
-void Peer::send_message(Address to, Envelope* envelope)
+void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
 {
     if (envelope->operations == &stop_marker) {
         return free_envelope(envelope); // the signal behind it says so too
@@ -37,17 +37,19 @@ void Peer::send_message(Address to, Envelope* envelope)
         cell().runtime->warn("a message cannot leave this node: " + message.reason);
         return drop_silently(envelope, AskError{AskError::Unhandled{}});
     }
+    is_awaited_ = is_awaited_ || !message.calls.empty();
     keep_calls(std::move(message.calls));
     AnswerSlot const* const request = request_slot(envelope->slot);
     List<ActorName> callers =
         request != nullptr ? export_callers(*request, references_) : List<ActorName>();
-    if (to == sent_.to && message.type == sent_.type && callers == sent_.head.callers) {
+    if (to == sent_.to && message.type == sent_.type && callers == sent_.head.callers &&
+        delay == sent_.head.delay) {
         session_.send_message({}, message.bytes);
     } else {
         sent_ = {to,
                  message.type,
                  {references_.export_actor(to), String(message.type->name), message.type->revision,
-                  std::move(callers)}};
+                  std::move(callers), delay}};
         session_.send_message(encode(sent_.head).unwrap(), message.bytes);
     }
     drop_silently(envelope, AskError{AskError::NoReply{}});
@@ -63,6 +65,7 @@ void Peer::tell(Address grain, GrainNote note)
 void Peer::answer(std::uint64_t call, EncodedAnswer answer)
 {
     if (state_ == State::member) {
+        is_awaited_ = true;
         keep_calls(std::move(answer.calls));
         AnswerFrame const frame{call, Bytes(answer.bytes)};
         session_.send(frame);
@@ -212,6 +215,9 @@ void Peer::deliver(Envelope* envelope)
     if (AnswerSlot* const request = request_slot(envelope->slot)) {
         import_callers(*request, taken_.head.callers, references_);
         post_request(taken_.to, envelope, *request);
+    } else if (std::int64_t const delay = std::min(taken_.head.delay, std::int64_t{1} << 42);
+               delay > 0) {
+        resume_timer(taken_.to, {{envelope, {}}, now_milliseconds(cell()) + delay});
     } else if (post(taken_.to, envelope) == Delivery::overfull) {
         report_full(taken_.to, taken_.head.to);
     }

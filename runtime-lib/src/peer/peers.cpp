@@ -42,6 +42,14 @@ void Peers::tell(Address grain, GrainNote note)
                  [grain, note = std::move(note)](Peer& peer) { peer.tell(grain, note); });
 }
 
+void Peers::send_timer(Address grain, SuspendedTimer timer)
+{
+    post_to_peer(*grain.cell, [this, grain, timer = std::move(timer)](Peer& peer) mutable {
+        peer.send_message(grain, timer.envelope.release(),
+                          std::max<std::int64_t>(timer.due - runtime_.elapsed_milliseconds(), 0));
+    });
+}
+
 Cell* Peers::known(NodeId node)
 {
     LockGuard const guard(lock_);

@@ -11,6 +11,7 @@
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/seams/net.hpp>
 
+#include "actor/own_timers.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 #include "peer/exported_actors.hpp"
@@ -44,6 +45,7 @@ public:
 
     // Behind the messages to that cell of a grain on another node.
     void tell(Address grain, GrainNote note);
+    void send_timer(Address grain, SuspendedTimer timer);
 
     NodeId self() const noexcept { return self_.load(); }
     std::string const& cluster() const noexcept { return cluster_; }

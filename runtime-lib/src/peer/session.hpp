@@ -23,6 +23,8 @@ public:
     std::size_t unwritten() const noexcept { return stream_ ? bytes_.size() - written_ : 0; }
     // Also confirms what has come.
     void flush();
+    // See Stream.
+    bool poll(std::function<bool()> const& goes_on) { return stream_ && stream_->poll(goes_on); }
 
     // Both sides have said hello; this is how much of ours has come. False if it can never have
     // been so much.

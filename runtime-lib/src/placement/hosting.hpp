@@ -47,6 +47,9 @@ public:
     std::optional<Move> const& move() const { return move_; }
     bool is_leaving() const { return stage_ == Stage::leaving; }
 
+    // The messages of the timers that on_activate has set, and will set on the next node too.
+    std::vector<std::string_view> renewed_timers;
+
 private:
     enum class Stage : std::uint8_t { recalling, working_off, leaving };
     struct Holder {

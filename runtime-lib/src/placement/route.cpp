@@ -33,12 +33,17 @@ bool Route::is_lost() const
     return context_.self != context_.placement.lease.holder() || (hosting_ && hosting_->is_lost());
 }
 
-void Route::forget_all()
+bool Route::forget_all()
 {
     if (hosting_) {
         // Their senders have gone on with the next host.
         context_.grain.refuse_messages(AskError{AskError::NodeLost{}});
-        std::exchange(hosting_, nullptr)->recall();
+        if (context_.self == context_.placement.lease.holder() && hosting_->has_holders()) {
+            hosting_->recall();
+            context_.wake_within(RouteContext::soon);
+            return false;
+        }
+        hosting_.reset();
     } else if (subscription_) {
         lose_host();
     }
@@ -47,13 +52,16 @@ void Route::forget_all()
     move_.reset();
     hint_ = 0;
     context_.self = context_.placement.lease.holder();
+    return true;
 }
 
 GrainRoute::Place Route::locate(bool is_wanted)
 {
     for (;;) {
         if (is_lost()) {
-            forget_all();
+            if (!forget_all()) {
+                return Place::unknown;
+            }
         } else if (hosting_) {
             serve();
             if (!hosting_->must_leave()) {
@@ -249,85 +257,6 @@ void Route::refuse(AskError const& error)
     attempts_ = 0;
 }
 
-// -- as its host
-
-GrainRoute::Permit Route::permit()
-{
-    if (is_lost()) {
-        return Permit::lost;
-    }
-    serve();
-    if (context_.has_lease() || context_.runtime.strikes(Faults::Site::bug_answers_without_lease)) {
-        return Permit::held;
-    }
-    context_.wake_within(RouteContext::soon);
-    return Permit::lapsed;
-}
-
-void Route::serve()
-{
-    if (!hosting_->move()) {
-        for (GrainNote const& order : std::exchange(orders_, {})) {
-            obey(order);
-        }
-    }
-    hosting_->watch_move();
-    if (!hosting_->move()) {
-        for (Ticket const ticket : std::exchange(applicants_, {})) {
-            hosting_->grant(ticket);
-        }
-        answer_askers(context_.self);
-    }
-}
-
-void Route::obey(GrainNote const& order)
-{
-    switch (order.kind) {
-    case GrainNote::wake:
-        return grain().request_activation();
-    case GrainNote::sleep:
-        return grain().request_sleep(DeactivationReason::requested);
-    case GrainNote::stop:
-        return request_stop(address_of(context_.cell), {});
-    case GrainNote::kill:
-        return request_kill(address_of(context_.cell));
-    case GrainNote::move:
-        return begin({order.node, "requested"});
-    default:
-        return; // of a newer version
-    }
-}
-
-void Route::begin(Move move)
-{
-    auto const roster = context_.placement.roster();
-    if (hosting_ && roster->is_active(move.target) &&
-        roster->find(move.target)->revision_of(grain().type().name) != 0) {
-        hosting_->begin(std::move(move));
-    }
-}
-
-Option<String> Route::destination() const
-{
-    auto const roster = context_.placement.roster();
-    Member const* const target =
-        hosting_->is_leaving() ? roster->find(hosting_->move()->target) : nullptr;
-    return target != nullptr ? Option<String>(target->name) : none;
-}
-
-void Route::hand_over()
-{
-    move_ = std::make_unique<Move>(*hosting_->move());
-    if (move_->was_awake) {
-        orders_.push_back({GrainNote::wake});
-    }
-    lookup_.emplace(context_,
-                    StoreClaim{context_.key(), context_.self, hosting_->epoch(), move_->target});
-    hosting_.reset();
-    attempts_ = 1;
-    used_ = context_.now();
-}
-
 // -- with its host elsewhere
 
 void Route::subscribe(NodeId node, GrainNote::Kind how)
@@ -370,6 +299,9 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
     for (GrainNote const& order : std::exchange(orders_, {})) {
         moves = moves || order.kind == GrainNote::move;
         context_.tell(ticket, order);
+    }
+    for (SuspendedTimer& timer : std::exchange(timers_, {})) {
+        context_.placement.peers.send_timer(host, std::move(timer));
     }
     if (moves) { // the next ticket comes when that is over
         unsubscribe();

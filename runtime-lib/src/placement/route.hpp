@@ -5,6 +5,7 @@
 
 #include <janus/reply.hpp>
 
+#include "actor/own_timers.hpp"
 #include "placement/hosting.hpp"
 #include "placement/lookup.hpp"
 
@@ -17,6 +18,8 @@ public:
     Place locate(bool is_wanted) override;
     bool let_go() override;
     void load(StoreKey key, Store::Loaded done) override { hosting_->load(key, done); }
+    void activated() override;
+    void deactivated() override;
     Permit permit() override;
     bool must_leave() override { return hosting_->must_leave(); }
     Option<String> destination() const override;
@@ -40,7 +43,8 @@ private:
     bool is_watched() const;
     bool is_needed(bool is_wanted) const;
     bool is_lost() const;
-    void forget_all();
+    // False while other nodes may still send here.
+    bool forget_all();
     void serve();
     void obey(GrainNote const& order);
     void hand_over();
@@ -62,8 +66,9 @@ private:
     std::optional<Subscription> subscription_;
     std::unique_ptr<Hosting> hosting_;
 
-    std::vector<Ticket> applicants_; // other nodes that wait for a ticket
-    std::vector<GrainNote> orders_;  // for the host, when there is one
+    std::vector<Ticket> applicants_;     // other nodes that wait for a ticket
+    std::vector<GrainNote> orders_;      // for the host, when there is one
+    std::vector<SuspendedTimer> timers_; // likewise
     std::vector<Reply<NodeId>> askers_;
     std::unique_ptr<Move> move_; // whose row is being given away
 

@@ -41,6 +41,7 @@ public:
     void ready(Runnable& runnable) noexcept;
     void push_shared(Runnable& runnable) noexcept;
     Runnable* pop_shared() noexcept;
+    bool has_shared() const noexcept { return shared_count_.load(std::memory_order_relaxed) != 0; }
     // Also puts a share of the queue into the worker's own.
     Runnable* take_shared(Worker& worker) noexcept;
     // The worker's next turn; null when its thread is to end. Only on that thread.

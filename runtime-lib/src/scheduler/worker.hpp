@@ -61,6 +61,8 @@ struct alignas(128) Worker {
         return tail.load(std::memory_order_relaxed) - head.load(std::memory_order_relaxed);
     }
 
+    bool is_empty() const noexcept { return queued() == 0 && lifo == nullptr; }
+
     // Runs soon, on this worker.
     void schedule(Runnable& runnable) noexcept
     {

@@ -62,6 +62,18 @@ public:
         unsent_ += bytes;
     }
 
+    // The mark keeps the network's thread asleep meanwhile.
+    bool poll(std::function<bool()> const& goes_on)
+    {
+        set_low_water_mark(4'096);
+        bool has_come = false;
+        while (!has_come && goes_on()) {
+            has_come = receive();
+        }
+        set_low_water_mark(1);
+        return receive() || has_come;
+    }
+
     // Ends the read that waits.
     void close()
     {
@@ -77,24 +89,33 @@ private:
 
     void read_next()
     {
-        socket_.async_read_some(
-            asio::buffer(buffer_),
-            [self = shared_from_this()](error_code, std::size_t size) { self->take(size); });
+        receive();
+        if (!is_closed_.load(std::memory_order_acquire)) {
+            socket_.async_wait(tcp::socket::wait_read,
+                               [self = shared_from_this()](error_code) { self->read_next(); });
+        }
     }
 
-    void take(std::size_t size)
+    // False if nothing has come.
+    bool receive()
     {
-        constexpr std::size_t largest_buffer = std::size_t{256} << 10;
-        if (is_closed_.load(std::memory_order_acquire)) {
-            return;
+        LockGuard const guard(read_lock_);
+        auto const got = ::recv(handle_, buffer_.data(), buffer_.size(), MSG_DONTWAIT);
+        if ((got < 0 && (errno == EAGAIN || errno == EINTR)) ||
+            (got > 0 ? is_closed_.load(std::memory_order_acquire) : is_closed_.exchange(true))) {
+            return false;
         }
+        std::size_t const size = got < 0 ? 0 : static_cast<std::size_t>(got);
         received_({buffer_.data(), size});
-        if (size == buffer_.size() && size < largest_buffer) {
+        if (size == buffer_.size() && size < std::size_t{256} << 10) {
             buffer_.resize(size * 2);
         }
-        if (size != 0) {
-            read_next();
-        }
+        return true;
+    }
+
+    void set_low_water_mark(int bytes)
+    {
+        ::setsockopt(handle_, SOL_SOCKET, SO_RCVLOWAT, &bytes, sizeof bytes);
     }
 
     // How many are gone; all, if the connection is: its reader learns of that.
@@ -124,6 +145,7 @@ private:
     tcp::socket socket_;
     int const handle_;
     std::atomic<bool> is_closed_{false};
+    Lock read_lock_;
     Stream::Received received_;
     std::vector<char> buffer_ = std::vector<char>(4'096);
 
@@ -140,6 +162,7 @@ public:
     ~TcpStream() override { connection_->close(); }
     void read(Received received) override { connection_->read(std::move(received)); }
     void write(std::string_view bytes) override { connection_->write(bytes); }
+    bool poll(std::function<bool()> const& goes_on) override { return connection_->poll(goes_on); }
 
 private:
     std::shared_ptr<Connection> const connection_;

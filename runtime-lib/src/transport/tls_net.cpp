@@ -179,6 +179,10 @@ public:
             });
     }
     void write(std::string_view bytes) override { session_->write(bytes); }
+    bool poll(std::function<bool()> const& goes_on) override
+    {
+        return session_->plain->poll(goes_on);
+    }
 
 private:
     std::shared_ptr<TlsSession> const session_;

@@ -35,6 +35,9 @@ void write_request(ValueWriter& writer, Envelope const& envelope, ReferenceTable
 
 void read_request(ValueReader& reader, Envelope& envelope, ReferenceTable& table)
 {
+    if (reader.calls().empty()) {
+        return;
+    }
     std::uint64_t place = 0;
     bool acknowledged = false;
     std::int64_t time_left = 0;

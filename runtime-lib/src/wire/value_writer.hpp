@@ -21,7 +21,7 @@ class ReferenceTable;
 
 class ValueWriter final : public PartVisitor {
 public:
-    explicit ValueWriter(ReferenceTable& table) : table_(table) {}
+    explicit ValueWriter(ReferenceTable& table) : table_(table) { bytes_.reserve(200); }
 
     void field(std::string_view name, void* value, WireType const& type) override;
     bool element(void* value, WireType const& type) override;

@@ -49,6 +49,8 @@ public:
         return violation.empty() ? problem_ : violation;
     }
 
+    std::vector<std::string> const& log() const { return sim_.log.lines(); }
+
 private:
     static constexpr std::size_t grains = 6;
 
@@ -119,9 +121,15 @@ private:
 
 } // namespace
 
-std::string run_workload(std::uint64_t seed, std::optional<janus::Faults::Site> planted)
+std::string run_workload(std::uint64_t seed, std::optional<janus::Faults::Site> planted,
+                         std::vector<std::string>* log)
 {
-    return Workload(seed, planted).run();
+    Workload workload(seed, planted);
+    std::string const problem = workload.run();
+    if (log != nullptr) {
+        *log = workload.log();
+    }
+    return problem;
 }
 
 } // namespace world_test

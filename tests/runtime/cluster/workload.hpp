@@ -30,7 +30,8 @@ private:
 
 // The first thing that went wrong, or nothing. On 3 to 7 nodes; each of the kinds strikes in half
 // of the seeds.
-std::string run_workload(std::uint64_t seed, std::optional<janus::Faults::Site> planted = {});
+std::string run_workload(std::uint64_t seed, std::optional<janus::Faults::Site> planted = {},
+                         std::vector<std::string>* log = nullptr);
 
 } // namespace world_test
 

@@ -224,6 +224,8 @@ Symbol TypeReader::find_in_library(ast::Path path)
     std::string module;
     for (ast::Name const& part : path.first(path.size() - 1))
         module += (module.empty() ? "" : "/") + std::string(part.text);
+    if (module == "cluster") // built in, and no library to import
+        return environment_.prelude.find_own("Cluster" + std::string(path.back().text));
     std::string_view const library = library_of(module);
     return library.empty() ? Symbol{}
                            : library_scope(environment_, library).find_own(path.back().text);

@@ -14,6 +14,7 @@ extern func demonitor[M](actor: ActorRef[M]) = "janus::demonitor"
                                   actor: ActorRef[M]) -> void ! Error = "janus::register_name"
 extern func unregister(name: String) = "janus::unregister_name"
 extern func cluster.nodes() -> [String] = "janus::cluster::nodes"
+extern func cluster.watch(actor: ActorRef[ClusterEvent]) = "janus::cluster::watch"
 extern func cluster.here() -> String = "janus::cluster::here"
 @waits extern func cluster.node_of[M](actor: ActorRef[M]) -> ?String = "janus::cluster::node_of"
 @optional @waits extern func cluster.migrate[M](grain: ActorRef[M],

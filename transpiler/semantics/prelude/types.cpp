@@ -29,6 +29,11 @@ message OsOutput { Output { data: Bytes }, Errors { data: Bytes }, Ended { code:
 @cpp("janus::OsProcess")
 message OsProcess { Write { data: Bytes }, Subscribe { to: ActorRef[OsOutput] }, CloseInput }
 
+@cpp("janus::ClusterEvent")
+message ClusterEvent {
+    Up { node: String }, Draining { node: String }, Down { node: String, reason: String }, Cut,
+}
+
 union ExitReason { normal, shutdown, killed, error(String), panic(String), noproc, pledge }
 enum DeactivationReason { idle, memory, requested, shutdown, migrating }
 

@@ -65,7 +65,15 @@ public:
     ByteCursor() = default;
     explicit ByteCursor(std::string_view bytes) : rest_(bytes) {}
 
-    u128 varint();
+    u128 varint()
+    {
+        if (rest_.empty() || (rest_[0] & 0x80) != 0) {
+            return long_varint();
+        }
+        auto const value = static_cast<unsigned char>(rest_[0]);
+        rest_.remove_prefix(1);
+        return value;
+    }
     std::uint64_t fixed(int bytes);
     // A varint length and so many bytes.
     std::string_view counted();
@@ -78,6 +86,8 @@ public:
     void fail();
 
 private:
+    u128 long_varint();
+
     std::string_view rest_;
     bool failed_ = false;
 };

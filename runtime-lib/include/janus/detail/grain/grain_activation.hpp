@@ -118,6 +118,7 @@ public:
     void check_loaded();
     void restore(Grain& grain);
     void activated();
+    void deactivated();
     DeactivationReason end_reason() const;
     // The node that it is leaving for.
     Option<String> destination() const;

@@ -203,6 +203,7 @@ private:
         }
         Saving saving(activation());
         co_await saving;
+        activation().deactivated();
     }
 
     Mailbox<Message> inbox_;

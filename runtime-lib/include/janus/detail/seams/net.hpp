@@ -24,6 +24,9 @@ public:
     // Call once. `received` also gets what came before; an empty piece is the end of the stream.
     virtual void read(Received received) = 0;
     virtual void write(std::string_view bytes) = 0;
+    // Busy polling, where that spares waking a thread: `received` gets the next piece on this one,
+    // if it comes while `goes_on`.
+    virtual bool poll(std::function<bool()> const& /* goes_on */) { return false; }
 };
 
 class Net {

@@ -1,0 +1,43 @@
+# Three nodes of the shop; see docs/operating.md. They find each other through the store, so they
+# need neither a Service nor access to the API.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: shop
+spec:
+  replicas: 3
+  strategy:
+    rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
+  selector:
+    matchLabels: { app: shop }
+  template:
+    metadata:
+      labels: { app: shop }
+    spec:
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 60
+      containers:
+        - name: shop
+          image: registry.example/shop:1
+          args:
+            - --cluster=shop
+            - --serve
+            - --tls=/etc/shop/tls
+            - --admin=0.0.0.0:7471
+            - --drain-delay=5s
+            - --log-format=json
+          env:
+            - name: JANUS_STORE
+              valueFrom: { secretKeyRef: { name: shop-store, key: url } }
+            - name: POD_IP
+              valueFrom: { fieldRef: { fieldPath: status.podIP } }
+          livenessProbe:
+            httpGet: { path: /livez, port: 7471 }
+          readinessProbe:
+            httpGet: { path: /readyz, port: 7471 }
+            periodSeconds: 1
+          volumeMounts:
+            - { name: tls, mountPath: /etc/shop/tls, readOnly: true }
+      volumes:
+        - name: tls
+          secret: { secretName: shop-tls }

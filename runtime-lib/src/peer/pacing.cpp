@@ -1,0 +1,45 @@
+#include "peer/pacing.hpp"
+
+#include "scheduler/this_thread.hpp"
+
+namespace janus::detail {
+
+bool Pacing::gives_way(Cell& cell)
+{
+    Worker* const worker = this_thread().worker;
+    if (worker != nullptr) {
+        worker->push_back(cell);
+    }
+    return worker != nullptr;
+}
+
+bool Pacing::waits_for_more(Cell& cell, std::size_t unwritten)
+{
+    Worker* const worker = this_thread().worker;
+    std::int64_t const now = cell.runtime->elapsed_nanoseconds();
+    if (worker == nullptr || worker->is_empty() || unwritten >= std::size_t{128} << 10 ||
+        now - written_ > 300'000) {
+        written_ = now;
+        return false;
+    }
+    return gives_way(cell);
+}
+
+void Pacing::poll(Cell& cell, Session& session)
+{
+    Runtime& runtime = *cell.runtime;
+    Worker const* const worker = this_thread().worker;
+    if (worker == nullptr || !worker->is_empty() || (to_skip_ != 0 && to_skip_-- != 0)) {
+        return;
+    }
+    std::int64_t const limit = runtime.elapsed_nanoseconds() + 80'000;
+    bool const has_come = session.poll([&] {
+        give_way_to_threads();
+        return cell.signals.load() == nullptr && !runtime.has_shared() &&
+               runtime.elapsed_nanoseconds() < limit;
+    });
+    misses_ = has_come && runtime.elapsed_nanoseconds() < limit ? 0 : std::min(misses_ + 1, 8U);
+    to_skip_ = (1U << misses_) / 4;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,103 @@
+// A route whose own node is the grain's host.
+
+#include "actor/extras.hpp"
+#include "placement/route.hpp"
+
+namespace janus::detail {
+
+GrainRoute::Permit Route::permit()
+{
+    if (is_lost()) {
+        return Permit::lost;
+    }
+    serve();
+    if (context_.has_lease() || context_.runtime.strikes(Faults::Site::bug_answers_without_lease)) {
+        return Permit::held;
+    }
+    context_.wake_within(RouteContext::soon);
+    return Permit::lapsed;
+}
+
+void Route::activated()
+{
+    hosting_->renewed_timers = context_.cell.extras->timers.messages();
+}
+
+void Route::deactivated()
+{
+    if (hosting_->is_leaving()) {
+        timers_ = context_.cell.extras->timers.suspend_all_but(hosting_->renewed_timers);
+    }
+}
+
+void Route::serve()
+{
+    if (!hosting_->move()) {
+        for (GrainNote const& order : std::exchange(orders_, {})) {
+            obey(order);
+        }
+        for (SuspendedTimer& timer : std::exchange(timers_, {})) {
+            resume_timer(address_of(context_.cell), std::move(timer));
+        }
+    }
+    hosting_->watch_move();
+    if (!hosting_->move()) {
+        for (Ticket const ticket : std::exchange(applicants_, {})) {
+            hosting_->grant(ticket);
+        }
+        answer_askers(context_.self);
+    }
+}
+
+void Route::obey(GrainNote const& order)
+{
+    switch (order.kind) {
+    case GrainNote::wake:
+        return grain().request_activation();
+    case GrainNote::sleep:
+        return grain().request_sleep(DeactivationReason::requested);
+    case GrainNote::stop:
+        return request_stop(address_of(context_.cell), {});
+    case GrainNote::kill:
+        return request_kill(address_of(context_.cell));
+    case GrainNote::move:
+        return begin({order.node, "requested"});
+    default:
+        return; // of a newer version
+    }
+}
+
+void Route::begin(Move move)
+{
+    auto const roster = context_.placement.roster();
+    if (hosting_ && roster->is_active(move.target) &&
+        roster->find(move.target)->revision_of(grain().type().name) != 0) {
+        hosting_->begin(std::move(move));
+    }
+}
+
+Option<String> Route::destination() const
+{
+    auto const roster = context_.placement.roster();
+    Member const* const target =
+        hosting_->is_leaving() ? roster->find(hosting_->move()->target) : nullptr;
+    return target != nullptr ? Option<String>(target->name) : none;
+}
+
+void Route::hand_over()
+{
+    move_ = std::make_unique<Move>(*hosting_->move());
+    // Those that have just come with it.
+    std::ranges::move(context_.cell.extras->timers.suspend_all_but({}),
+                      std::back_inserter(timers_));
+    if (move_->was_awake || !timers_.empty()) {
+        orders_.push_back({GrainNote::wake});
+    }
+    lookup_.emplace(context_,
+                    StoreClaim{context_.key(), context_.self, hosting_->epoch(), move_->target});
+    hosting_.reset();
+    attempts_ = 1;
+    used_ = context_.now();
+}
+
+} // namespace janus::detail

@@ -1,0 +1,10 @@
+# Clusters of real processes, as those who run one see them. Simulated ones are in tests/runtime,
+# killed ones in tests/crash.
+
+foreach(name upgrade refusals deployment examples)
+  set(test "${JANUS_TEST_PREFIX}cluster/${name}")
+  add_test(NAME "${test}"
+    COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh" "$<TARGET_FILE_DIR:janusc>")
+  set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 300 SKIP_RETURN_CODE 77
+    ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
+endforeach()

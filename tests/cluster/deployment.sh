@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# A node started as the unit and the manifest say behaves as they expect, and has the metrics that
+# docs/operating.md names.
+source "$(dirname "$0")/setting.sh"
+unit=$root/examples/shop/shop.service manifest=$root/examples/shop/kubernetes.yaml
+here='s|/etc/shop/||; s|:7471|:0|'
+janusc cert shop tls
+
+if command -v systemd-analyze >/dev/null; then
+    sed "s|/usr/local/bin/shop|$(command -v shop)|" "$unit" >shop.service
+    ! prints shop.service systemd-analyze verify ./shop.service || give_up "the unit is wrong"
+fi
+start_node systemd perl -MSocket -e 'socket S, AF_UNIX, SOCK_DGRAM, 0;
+    bind S, pack_sockaddr_un "notify"; warn "$_\n" while defined recv S, $_, 99, 0'
+await test -S notify
+# shellcheck disable=SC2046
+NOTIFY_SOCKET=$work/notify start_node a $(sed -n "$here; s|^ExecStart=/usr/local/bin/||p" "$unit")
+await has_said systemd READY=1
+
+# shellcheck disable=SC2046
+POD_IP=127.0.0.9 join_node b shop --listen '[::]:0' $(sed -n "$here; s|^ *- --|--|p" "$manifest")
+has_said b '^{"time":[0-9]*,"level":"info","message":".* is up at 127.0.0.9:[0-9]*"}$' ||
+    give_up "no JSON, or not the pod's address"
+admin=127.0.0.1:$(sed -n 's|.*http://0.0.0.0:\([0-9]*\).*|\1|p' b.log)
+export no_proxy='*'
+for path in $(grep -o 'path: /[a-z]*' "$manifest" | cut -c7-); do
+    await prints ok curl -fs "$admin$path"
+done
+
+shop --tls tls <<<$'move ann b\nadd ann apples\nmove ann a' >said.log 2>&1
+join_node c shop --tls tls --serve
+end_node c KILL
+for metric in $(sed -n '/^| `janus_/s/^| `\([a-z_]*\).*/\1/p' "$root/docs/operating.md"); do
+    await prints "# TYPE $metric " curl -fs "$admin/metrics"
+done
+expect 'janus_moves_total{reason="requested",outcome="moved"} 1' curl -fs "$admin/metrics"
+
+kill "${process[b]}"
+await prints "503 Service Unavailable" curl -is "$admin/readyz"
+expect ok curl -fs "$admin/livez"
+end_node b 0
+end_node a TERM
+await has_said systemd STOPPING=1

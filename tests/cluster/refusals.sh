@@ -1,0 +1,55 @@
+#!/usr/bin/env bash
+# What does not belong to a cluster is refused with the reason, and the cluster goes on.
+source "$(dirname "$0")/setting.sh"
+
+refused "needs --cluster" env -u JANUS_CLUSTER shop --serve
+refused "cannot share the store 'memory'" shop --store memory
+refused "is no address" shop --listen 7470
+refused "could act as a node" shop --listen 0.0.0.0:0
+refused "contradicts --tls" shop --tls x --insecure
+refused "no duration (like 500ms or 30s) (from JANUS_DRAIN)" env JANUS_DRAIN=soon shop
+echo 'clutser = "shop"' >wrong.toml
+refused "wrong.toml: 'clutser' is no option" shop --config wrong.toml
+refused "cannot use 'none/ca.pem'" shop --tls none
+refused "no cluster has used this store" janusc cluster nodes
+
+janusc cert shop tls && janusc cert shop foreign && cp -r tls other && janusc cert other other
+refused "does not name spiffe://DOMAIN/janus/shop" shop --tls other
+export JANUS_TLS=tls
+join_node a shop --serve
+address=$(sed -n 's/.* is up at //p' a.log)
+refused "cannot listen on '$address'" shop --listen "$address"
+refused "it has a node 'a'" shop --node a
+refused "--store-patience 120000ms" shop --store-patience 1m
+refused "is used by the cluster 'shop'" shop --cluster other --tls other
+refused "still beats" janusc cluster evict a
+refused "there is no node 'b'" janusc cluster drain b
+
+echo "hello there" >"/dev/tcp/${address/://}"
+await has_said a "a connection is refused: TLS"
+prints "" openssl s_client -connect "$address" -cert other/node.pem -key other/node.key
+await has_said a "the certificate does not name"
+start_node b shop --serve --tls foreign
+await has_said b "a connection is refused: TLS"
+! has_said b "this node 'b' is up" || give_up "a foreign certificate was accepted"
+# With these files it gets in, without another start.
+cp tls/* foreign
+await has_said b "this node 'b' is up"
+shop <<<"add ann apples" >said.log 2>&1
+env -u JANUS_CLUSTER -u JANUS_TLS shop <<<"show" >said.log
+has_said said ActiveElsewhere || give_up "a program without --cluster took a grain of the cluster"
+kill_nodes
+
+server start
+export JANUS_STORE="postgresql:///postgres?user=janus&host=$work" JANUS_LISTEN=127.0.0.1:0
+join_node a shop --serve
+server sql "CREATE USER guest; GRANT ALL ON janus_grains, janus_changes, janus_format TO guest"
+refused "read and write those named janus_*" shop --store "${JANUS_STORE/user=janus/user=guest}"
+server sql "UPDATE janus_members SET version = 0"
+await has_said a "the store has lost its last writes"
+expect "b>" shop --node b
+# A whole cluster that was killed leaves no proof there.
+end_node a KILL
+await prints "node 'a' does not beat" janusc cluster doctor
+janusc cluster evict a
+expect "b>" shop --node b

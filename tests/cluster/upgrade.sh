@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# Three nodes get the next version and the former one again, under load, and no call fails.
+source "$(dirname "$0")/setting.sh"
+mkdir old new
+cp "$root/tests/cluster/counters.jan" old
+sed 's|//next ||' old/counters.jan >new/counters.jan
+program() { exec janusc run --store shop.db "$1/counters.jan" -- "${@:2}"; }
+caller() { program old <>keyboard; }
+
+expect "Counter needs a node with --offers abacus" janusc check old/counters.jan
+prints NoCapableNode janusc run --store shop.db old/counters.jan || give_up "no NoCapableNode"
+
+for node in a b c; do join_node $node program old --serve --offers abacus; done
+mkfifo keyboard
+join_node caller caller
+await has_said caller counting
+for version in new old; do
+    for node in a b c; do
+        end_node $node TERM
+        join_node $node program $version --serve --offers abacus
+    done
+done
+refused "does not offer" janusc cluster move counters.Counter 1 caller
+has_said caller "down c shutdown" || give_up "the watcher was not told"
+echo 1<>keyboard
+end_node caller 0
+
+# A reminder outlives the node of its grain, though nobody sends that anything.
+kill_nodes
+join_node d program old --serve --offers abacus
+await has_said d ring
