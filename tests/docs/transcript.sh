@@ -19,7 +19,10 @@ bash "$server" start "$database"
 verdict=$?
 ((verdict == 0)) || DATABASE=other.db
 
+has_grains() { [[ -n $(janusc cluster grains) ]]; }
+
 obey() {
+    [[ $1 != "janusc cluster grains" ]] || await has_grains # counts come with the next heartbeat
     [[ $1 == *'&' ]] || { eval "$1"; return; }
     eval "$1" 2>"$((++nodes)).log"
     await has_said $nodes "this node .* is up"

@@ -190,7 +190,7 @@ std::string wire_fact(cpp::DataType const& type)
 {
     if (type.template_head.empty())
         return "static janus::WireMessage const wire;\n";
-    return "static inline janus::WireMessage const wire = janus::wire_message<::" + type.qualified +
+    return "static inline janus::WireMessage const wire = janus::wire_message<" + type.qualified +
            type.template_arguments + ">();\n";
 }
 

@@ -259,7 +259,8 @@ bool Probes::votes_against(NodeId member, bool may_begin)
         return false;
     }
     Contact& contact = *known->second;
-    contact.has_vote = contact.has_vote || (may_begin && is_suspect(contact));
+    // A newcomer that nobody counts on gives up by itself, and says why.
+    contact.has_vote = contact.has_vote || (may_begin && contact.counts && is_suspect(contact));
     return contact.has_vote && !is_back(contact);
 }
 

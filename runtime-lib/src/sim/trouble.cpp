@@ -102,7 +102,8 @@ void plan_trouble(World& world, FaultKinds const& kinds, std::uint64_t seed)
     SeededRandom random(seed);
     auto const plan = [&](bool is_armed, std::uint64_t most, void (Trouble::*strike)()) {
         for (std::uint64_t i = is_armed ? 1 + random.next() % most : 0; i > 0; --i) {
-            std::uint64_t const longest = 30'000U >> random.next() % 12; // most runs are short
+            std::uint64_t const longest =
+                30'000U >> (i == 1 ? 1 : random.next() % 12); // most runs are short
             Duration const time = milliseconds(static_cast<std::int64_t>(random.next() % longest));
             world.after(time, [trouble = Trouble(world, mixed(random.next())), strike]() mutable {
                 (trouble.*strike)();

@@ -4,11 +4,20 @@
 
 namespace world_test {
 
+namespace {
+
+std::function<void()> before_message; // while a workload runs
+
+} // namespace
+
 janus::Behaviour Tally::run(janus::Mailbox<PortMsg>& inbox)
 {
     for (;;) {
         PortMsg& message = co_await inbox.next();
         auto& [number, reply] = janus::as<PortMsg::Count>(message);
+        if (before_message) {
+            before_message();
+        }
         if (number != 0) {
             auto const before = last.get(number >> 32);
             count = before && *before >= number ? INT64_MIN : count + 1;
@@ -26,7 +35,13 @@ class Workload {
 public:
     Workload(std::uint64_t seed, std::optional<janus::Faults::Site> planted)
         : random_(janus::detail::mixed(seed)), sim_(seed, settings(planted))
-    {}
+    {
+        before_message = [this] {
+            auto const node = janus::detail::current_runtime().nodes->home_of({});
+            note(sim_.world.store().roster().is_active(node) ? "" : "a replaced grain runs");
+        };
+    }
+    ~Workload() { before_message = nullptr; }
 
     std::string run()
     {
@@ -64,6 +79,7 @@ private:
         World::Settings made = Cluster::settings(3 + random_.next() % 5, kinds, planted);
         made.faults.always = true;
         made.options.cluster.store_patience = janus::seconds(15);
+        moves_ = made.faults.move;
         may_lose_ = made.faults.crash || made.faults.partition;
         return made;
     }
@@ -71,12 +87,18 @@ private:
     // Half of the grains are rarely written: one that waits for a commit hides late answers.
     janus::Behaviour call(std::size_t node)
     {
+        janus::detail::current_cell().idleness = 0; // a node that drains waits for it
         auto number = static_cast<std::int64_t>(node << 32);
         while (sim_.clock.boot_nanoseconds() < 33'000'000'000 && !is_over_ &&
                !sim_.world.member(node).placement().is_draining) {
             std::size_t const key = random_.next() % grains;
             bool const writes = random_.next() % (key % 2 == 0 ? 2 : 8) == 0;
-            for (std::uint64_t more = writes ? random_.next() % 4 : 0; more > 0; --more) {
+            if (moves_ && random_.next() % 8 == 0) {
+                sim_.world.member(node).placement().host.tell(
+                    janus::grain<Tally>(random_.next() % grains).address(),
+                    {.kind = janus::detail::GrainNote::move, .node = 1 + random_.next() % 3});
+            }
+            for (std::uint64_t more = writes ? random_.next() % 12 : 0; more > 0; --more) {
                 ++sent_[key];
                 janus::grain<Tally>(key).tell(PortMsg::Count{++number, {}});
                 auto pause = janus::sleep(janus::milliseconds(1));
@@ -111,6 +133,7 @@ private:
     void note(std::string const& problem) { problem_ = problem_.empty() ? problem : problem_; }
 
     janus::detail::SeededRandom random_;
+    bool moves_ = false;
     bool may_lose_ = false;
     bool is_over_ = false;
     std::array<std::int64_t, grains> sent_{};

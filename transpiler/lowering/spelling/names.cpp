@@ -224,7 +224,9 @@ std::string spell_name(std::string_view name)
 std::string spell_namespace(std::string_view module_path)
 {
     // Specialisations inside of `janus` would see these instead of the module's.
-    constexpr std::array<std::string_view, 4> runtime{"detail", "log", "waiting", "wrapping"};
+    constexpr std::array<std::string_view, 11> runtime{
+        "actor_traits", "cluster",   "detail",      "grain_table", "log",     "make_unsigned",
+        "reply_field",  "type_info", "unsigned_of", "waiting",     "wrapping"};
     std::string spelled;
     while (!module_path.empty()) {
         std::size_t const slash = module_path.find_first_of("/.");

@@ -67,7 +67,8 @@ private:
         server.queue(R"(
             UPDATE janus_members SET version = version + 1, document = $1
             WHERE version = $2 AND length($1::bytea) > 0 AND $4::bigint = coalesce(
-                (SELECT counter FROM janus_heartbeats WHERE node = $3 FOR UPDATE), $4) RETURNING 1)",
+                (SELECT counter FROM janus_heartbeats WHERE node = $3 FOR UPDATE), $4)
+            RETURNING 1)",
                      {request.document, request.version, request.silent, request.silent_counter});
         Pipeline::Array forgotten;
         for (std::uint64_t const node : request.forgotten) {
