@@ -159,7 +159,12 @@ void resume_timer(Address actor, SuspendedTimer timer)
         {
             Duration const left =
                 milliseconds(std::max<std::int64_t>(timer.due - now_milliseconds(cell), 0));
-            send_later(left, address_of(cell), timer.envelope.release())->release();
+            auto* const sending = new DelayedSend(address_of(cell), timer.envelope.release());
+            auto own = std::make_unique<OwnDelayedSend>(*sending);
+            own->was_resumed = true;
+            remember(cell, std::move(own));
+            sending->start(cell, left);
+            sending->release();
         }
     };
     auto const resume = std::make_shared<Resume>();

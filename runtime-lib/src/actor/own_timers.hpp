@@ -40,6 +40,7 @@ public:
     virtual SuspendedTimer suspend() noexcept = 0;
     // The name of its case.
     std::string_view message;
+    bool was_resumed = false;
 };
 
 class OwnTimers {
@@ -57,11 +58,14 @@ public:
         return std::all_of(timers_.begin(), timers_.end(),
                            [](auto const& one) { return one->is_over(); });
     }
+    // Of those that were set on this node.
     std::vector<std::string_view> messages() const
     {
         std::vector<std::string_view> names;
         for (auto const& timer : timers_) {
-            names.push_back(timer->message);
+            if (!timer->was_resumed) {
+                names.push_back(timer->message);
+            }
         }
         return names;
     }

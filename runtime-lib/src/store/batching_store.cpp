@@ -71,6 +71,9 @@ void BatchingStore::enqueue(Request request)
     {
         LockGuard const guard(lock_);
         queue_.push_back(std::move(request));
+        if (queue_.size() > 1) {
+            return; // the thread has been told, and that is a system call
+        }
     }
     worker_->notify();
 }
