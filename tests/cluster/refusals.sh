@@ -4,6 +4,7 @@ source "$(dirname "$0")/setting.sh"
 
 refused "needs --cluster" env -u JANUS_CLUSTER shop --serve
 refused "cannot share the store 'memory'" shop --store memory
+refused "cannot share the store" shop --store :memory:
 refused "is no address" shop --listen 7470
 refused "could act as a node" shop --listen 0.0.0.0:0
 refused "contradicts --tls" shop --tls x --insecure

@@ -29,3 +29,11 @@ end_node caller 0
 kill_nodes
 join_node d program old --serve --offers abacus
 await has_said d ring
+
+# A supervisor does not take that for a crash of its child.
+join_node e program old --serve --offers abacus
+join_node caller program old idle
+await has_said caller supervising
+end_node d KILL
+await has_said e ring
+end_node caller TERM

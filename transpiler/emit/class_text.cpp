@@ -170,6 +170,8 @@ std::string actor_traits_text(cpp::Actor const& actor)
     if (!actor.capabilities.empty()) {
         facts += names_text("requires_capabilities", actor.capabilities);
     }
+    if (actor.has_transient)
+        facts += "static constexpr bool has_transient = true;\n";
     if (!actor.idle_timeout_ms.empty())
         facts += "static constexpr std::int64_t idle_timeout_ms = " + actor.idle_timeout_ms + ";\n";
     std::string const head = actor.template_head.empty() ? "template <>" : actor.template_head;

@@ -98,7 +98,8 @@ struct Actor {
     std::string inbox;               // what `run` calls its parameter
     bool grain = false;
     bool durable = false;
-    std::string key; // grains: std::tuple<…>
+    bool has_transient = false; // grains: a field is not stored
+    std::string key;            // grains: std::tuple<…>
     std::vector<std::string> capabilities;
     std::vector<std::string> mailbox; // options that are not the default: ".capacity = 100"
     std::string reductions;

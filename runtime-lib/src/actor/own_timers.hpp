@@ -53,11 +53,6 @@ public:
         }
         timers_.push_back(std::move(timer));
     }
-    bool are_over() const noexcept
-    {
-        return std::all_of(timers_.begin(), timers_.end(),
-                           [](auto const& one) { return one->is_over(); });
-    }
     // Of those that were set on this node.
     std::vector<std::string_view> messages() const
     {

@@ -109,6 +109,7 @@ void CommitQueue::looked_up(LoadResult const& result)
 // It stays open until the last effect is out, so that those of a later turn cannot overtake.
 void CommitQueue::go_on()
 {
+    trouble_.end();
     ++etag_;
     std::unique_ptr<Waiting> next;
     for (EffectBuffer stored;; stored.release()) {

@@ -9,6 +9,7 @@
 
 #include <janus/store.hpp>
 
+#include "grain/store_trouble.hpp"
 #include "message/effect_buffer.hpp"
 #include "seams/lock.hpp"
 
@@ -18,8 +19,8 @@ class CommitQueue : public std::enable_shared_from_this<CommitQueue> {
 public:
     enum class State : std::uint8_t { stored, open, failed };
 
-    CommitQueue(Cell& cell, Store& store, std::uint64_t etag)
-        : cell_(cell), store_(store), etag_(etag)
+    CommitQueue(Cell& cell, Store& store, StoreTrouble& trouble, std::uint64_t etag)
+        : cell_(cell), store_(store), trouble_(trouble), etag_(etag)
     {}
 
     // Both take over the effects, and let them out in order when all written so far is stored.
@@ -51,6 +52,7 @@ private:
 
     Cell& cell_;
     Store& store_;
+    StoreTrouble& trouble_;
 
     // Of the write in flight.
     StoreKey key_;

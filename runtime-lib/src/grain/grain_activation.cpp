@@ -243,6 +243,7 @@ DeactivationReason GrainActivation::end_reason() const
 
 void GrainActivation::deactivated()
 {
+    current().effects = nullptr; // replies that it has kept end with it, and wait for no commit
     if (route_) {
         route_->deactivated();
     }

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include <janus/detail/grain/grain_activation.hpp>
+#include <janus/grain.hpp>
 #include <janus/mailbox.hpp>
 #include <janus/registry.hpp>
 
@@ -9,6 +10,7 @@
 #include "actor/failure.hpp"
 #include "grain/grain_host.hpp"
 #include "message/delivery.hpp"
+#include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 
@@ -111,11 +113,16 @@ public:
     // Falling asleep is no end. A crash is ours too: the supervisor then starts us again.
     Behaviour on_down(Pid, ExitReason const& reason) override
     {
-        if (!reason.is_abnormal()) {
-            monitor_address(grain_);
-            return {};
+        // The loss of a node would else count against each supervisor once for each grain.
+        bool const is_lost = reason == node_lost();
+        if (reason.is_abnormal() && !is_lost) {
+            throw EndsAlike{reason};
         }
-        throw EndsAlike{reason};
+        monitor_address(grain_);
+        if (is_lost) {
+            wake_grain_up(grain_);
+        }
+        return {};
     }
 
 private:

@@ -12,6 +12,7 @@
 #include "actor/turn.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
+#include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -45,7 +46,7 @@ bool GrainActivation::may_answer()
     if (permit == GrainRoute::Permit::lost) {
         refusal_ = AskError{AskError::NodeLost{}};
         now_->effects.drop(refusal_);
-        throw ReportedError(refusal_);
+        throw EndsAlike{node_lost()};
     }
     bool const is_held_up = permit == GrainRoute::Permit::lapsed;
     if (!std::exchange(now_->is_held_up, is_held_up) && is_held_up) {
@@ -75,7 +76,6 @@ bool GrainActivation::commit_is_open()
     case CommitQueue::State::stored:
         break;
     }
-    host_.store_trouble().end();
     now_->etag = std::exchange(commits_, nullptr)->etag();
     return false;
 }
@@ -126,7 +126,8 @@ void GrainActivation::start_commit(Moment moment)
     now_->stored_at =
         write.erase ? Option<Timestamp>() : Timestamp::from_milliseconds(write.stored_at);
     if (!commits_) {
-        commits_ = std::make_shared<CommitQueue>(cell_, host_.store(), now_->etag);
+        commits_ =
+            std::make_shared<CommitQueue>(cell_, host_.store(), host_.store_trouble(), now_->etag);
     }
     commits_->add(std::move(write), now_->effects);
 }

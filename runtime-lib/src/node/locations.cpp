@@ -19,11 +19,11 @@ ClusterMember* own_member()
 }
 
 // 0 if nobody knows.
-Task<NodeId> host_of_grain(Address grain)
+Task<NodeId> host_of_grain(Address grain, Duration timeout)
 {
     Reply<NodeId> const reply = Reply<NodeId>::create();
     post_to_route(grain, [reply](Route& route) { route.find_host(reply); });
-    auto waiting = reply.wait();
+    auto waiting = reply.wait(timeout);
     Result<NodeId> const host = co_await waiting;
     co_return host.is_ok() ? *host : 0;
 }
@@ -56,7 +56,7 @@ Task<Option<String>> node_of(Address actor)
     }
     NodeId node = member->home_of(actor);
     if (actor.is_grain()) {
-        auto finding = host_of_grain(actor);
+        auto finding = host_of_grain(actor, default_ask_timeout);
         node = co_await finding;
     }
     auto const roster = member->placement().roster();
@@ -79,7 +79,7 @@ Task<Result<void, Error>> migrate(Address grain, String node)
     if (grain == own_address()) {
         co_return Unit{};
     }
-    auto finding = host_of_grain(grain);
+    auto finding = host_of_grain(grain, seconds(600)); // it gives up by itself unless it gets on
     NodeId const host = co_await finding;
     co_return host == target->id ? Outcome(Unit{}) : Outcome(Error("busy"));
 }

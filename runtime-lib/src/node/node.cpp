@@ -120,6 +120,12 @@ void Node::stop()
         cluster_->begin_draining();
         wait_until([this] { return cluster_->has_drained(); },
                    options_.cluster.drain.millis() - options_.cluster.drain_delay.millis());
+        if (!cluster_->has_drained()) {
+            runtime_->log().write(
+                LogLevel::error,
+                "cluster: --drain is over, and some grains have not moved; "
+                "what they cannot handle within --shutdown is lost. Give a longer --drain");
+        }
     }
     stop_program();
     if (is_member) {

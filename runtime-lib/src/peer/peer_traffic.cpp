@@ -34,7 +34,10 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
     }
     EncodedMessage message = encode_message(*envelope, references_);
     if (message.type == nullptr) {
-        cell().runtime->warn("a message cannot leave this node: " + message.reason);
+        PayloadOperations const& payload = *envelope->operations;
+        cell().runtime->warn(
+            message_text(payload.type_name, payload.case_name(envelope->payload())) +
+            " cannot leave this node: " + message.reason);
         return drop_silently(envelope, AskError{AskError::Unhandled{}});
     }
     is_awaited_ = is_awaited_ || !message.calls.empty();

@@ -16,6 +16,14 @@ bool is_oldest(Roster const& roster, NodeId self)
     return oldest != roster.members.end() && oldest->id == self;
 }
 
+// For a move that nobody has asked for.
+bool moves_unnoticed(GrainActivation const& grain)
+{
+    Extras const& extras = *grain.cell().extras;
+    return grain.type().can_move && !(grain.is_awake() && grain.type().has_transient) &&
+           extras.watching.empty() && extras.links.empty() && !extras.loose_tasks;
+}
+
 } // namespace
 
 void Balancer::each_second()
@@ -72,9 +80,7 @@ void Balancer::fill_another(Roster const& roster)
         for (Address const grain :
              placement_.hosted(cursor_, static_cast<std::size_t>(own / 50 + 1))) {
             post_to_route(grain, [target = node](Route& route) {
-                // Nobody has asked for this move, so it must cost the grain nothing.
-                if (route.grain().type().can_move &&
-                    route.grain().cell().extras->timers.are_over()) {
+                if (moves_unnoticed(route.grain())) {
                     route.begin({target, "fill"});
                 }
             });

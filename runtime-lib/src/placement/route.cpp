@@ -104,8 +104,9 @@ bool Route::let_go()
     if (lookup_ || is_needed(false) || (hosting_ && hosting_->move())) {
         return false;
     }
-    if (hosting_ ? hosting_->has_holders()
-                 : subscription_ && context_.now() - used_ < RouteContext::much_later) {
+    bool const is_recent = context_.now() - used_ < RouteContext::much_later;
+    if (hosting_ ? hosting_->has_holders() || (is_pinned_ && is_recent)
+                 : subscription_ && is_recent) {
         context_.wake_within(RouteContext::much_later);
         return false;
     }
@@ -175,6 +176,8 @@ void Route::answer_askers(NodeId host)
     EffectBuffer* const effects = std::exchange(current().effects, nullptr);
     for (Reply<NodeId>& reply : std::exchange(askers_, {})) {
         reply.send(host);
+        is_pinned_ = true;
+        used_ = context_.now();
     }
     current().effects = effects;
 }

@@ -72,7 +72,9 @@ private:
     std::vector<Reply<NodeId>> askers_;
     std::unique_ptr<Move> move_; // whose row is being given away
 
-    NodeId hint_ = 0;            // who knows more than the store will soon
+    NodeId hint_ = 0; // who knows more than the store will soon
+    bool is_pinned_ =
+        false; // somebody was told that it is here, which a sleep must not undo at once
     std::uint32_t attempts_ = 0; // since it last knew the host
     std::int64_t used_ = 0;      // when; while it knows no host, since when it tries
 };

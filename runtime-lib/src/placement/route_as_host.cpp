@@ -61,6 +61,8 @@ void Route::obey(GrainNote const& order)
     case GrainNote::kill:
         return request_kill(address_of(context_.cell));
     case GrainNote::move:
+        is_pinned_ = true;
+        used_ = context_.now();
         return begin({order.node, "requested"});
     default:
         return; // of a newer version

@@ -51,7 +51,7 @@ std::unique_ptr<Store> open_sqlite_store(std::string const& path)
 
 std::unique_ptr<Store> open_store(std::string const& where, std::string const& program)
 {
-    if (where == "memory") {
+    if (where == "memory" || where == ":memory:") {
         return open_memory_store();
     }
     if (where.starts_with("postgresql://") || where.starts_with("postgres://")) {

@@ -26,6 +26,8 @@ WireMessage::WireMessage(std::string_view name_, std::uint32_t revision_,
 
 namespace detail {
 
+WireMessage const number_message = wire_message<std::int64_t>();
+
 WireMessage const* find_message_type(std::string_view name, std::uint32_t revision) noexcept
 {
     WireMessage const* type = last_message_type.load(std::memory_order_acquire);

@@ -169,6 +169,17 @@ TEST_CASE("a new node is filled, and one that drains is emptied", "[cluster]")
     CHECK(sim.move(1, "node-2") == "unknown_node");
 }
 
+TEST_CASE("a grain without state wakes where it was moved to", "[cluster]")
+{
+    Grains sim(11, 3);
+    for (std::int64_t key = 0; key < 10; ++key) {
+        REQUIRE(sim.move(key, "node-1") == "");
+        sim.pass(janus::seconds(1));
+        REQUIRE(sim.ask(key, 1) == "1");
+    }
+    CHECK(sim.hosted(0) == 10);
+}
+
 TEST_CASE("a node forgets the grains of others that it no longer uses", "[cluster]")
 {
     Grains sim(10, 2);

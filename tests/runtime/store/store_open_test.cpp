@@ -107,6 +107,7 @@ TEST_CASE("who starts on a new store waits for another one that does", "[store][
     sqlite3* other = nullptr;
     REQUIRE(sqlite3_open(path.c_str(), &other) == SQLITE_OK);
     REQUIRE(sqlite3_exec(other, "BEGIN IMMEDIATE", nullptr, nullptr, nullptr) == SQLITE_OK);
+    sqlite3_busy_timeout(other, 60'000); // each attempt of the other one reads for a moment
     auto start = std::async(std::launch::async, [&] { return refusal(path); });
     CHECK(start.wait_for(std::chrono::milliseconds(100)) == std::future_status::timeout);
     REQUIRE(sqlite3_exec(other, "COMMIT", nullptr, nullptr, nullptr) == SQLITE_OK);

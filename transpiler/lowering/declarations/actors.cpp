@@ -104,6 +104,8 @@ private:
         if (!field.mutable_ && is_small(field.type))
             member.type += " const";
         made_.durable = made_.durable || (actor_.grain && member.stored);
+        made_.has_transient =
+            made_.has_transient || (actor_.grain && field.mutable_ && !member.stored);
         made_.state.push_back(std::move(member));
     }
 

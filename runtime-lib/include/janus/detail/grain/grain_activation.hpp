@@ -64,6 +64,7 @@ struct GrainType {
     ActorKind const* kind;
     std::span<std::string_view const> capabilities; // that its node must offer
     bool can_move;                                  // all that it must keep is in its row
+    bool has_transient;                             // fields that begin anew when it wakes
 };
 
 // The body of an activation, as the activation sees it.

@@ -293,6 +293,9 @@ template <class T> constexpr std::span<std::string_view const> capabilities_of()
     }
 }
 
+template <class T>
+concept HasTransient = actor_traits<T>::has_transient;
+
 template <class T> constexpr bool can_move()
 {
     if constexpr (requires { typename SessionFields<T>; }) {
@@ -308,7 +311,8 @@ template <class T>
 inline constexpr GrainType grain_type_of{
     actor_traits<T>::name,    revision_of<T>(), idle_timeout_of<T>(), persist_of<T>(),
     persist_interval_of<T>(), unknown_of<T>(),  older_names_of<T>(),  &make_grain_body<T>,
-    &key_text_of<T>,          &actor_kind<T>,   capabilities_of<T>(), can_move<T>()};
+    &key_text_of<T>,          &actor_kind<T>,   capabilities_of<T>(), can_move<T>(),
+    HasTransient<T>};
 
 // Says before `main` that the program has this type of grain. If one is durable, the store is
 // opened at the start.

@@ -108,10 +108,15 @@ template <class M> constexpr std::string_view name_of_type()
     }
 }
 
+// Of actors without a protocol, which take numbers.
+extern WireMessage const number_message;
+
 template <class M> constexpr WireMessage const* wire_of_type()
 {
     if constexpr (requires { &type_info<M>::wire; }) {
         return &type_info<M>::wire;
+    } else if constexpr (std::is_same_v<M, std::int64_t>) {
+        return &number_message;
     } else {
         return nullptr;
     }
