@@ -9,6 +9,8 @@ caller() { program old <>keyboard; }
 
 expect "Counter needs a node with --offers abacus" janusc check old/counters.jan
 prints NoCapableNode janusc run --store shop.db old/counters.jan || give_up "no NoCapableNode"
+echo 'store = "named.db"' >named.toml
+JANUS_STORE='' expect named.db janusc run old/counters.jan -- --config named.toml --print-config
 
 for node in a b c; do join_node $node program old --serve --offers abacus; done
 mkfifo keyboard

@@ -17,7 +17,7 @@ void choose_store(CommandLine const& line)
     if (!line.store.empty())
         ::setenv("JANUS_STORE", line.store.c_str(), 1);
     else
-        ::setenv("JANUS_STORE", "memory", 0);
+        ::setenv("JANUS_DEFAULT_STORE", "memory", 0); // janus.toml outranks it
 }
 
 int debug(fs::path const& program, std::vector<std::string> const& arguments)

@@ -28,7 +28,7 @@ bool Pacing::waits_for_more(Cell& cell, std::size_t unwritten)
 void Pacing::poll(Cell& cell, Session& session)
 {
     Runtime& runtime = *cell.runtime;
-    Worker const* const worker = this_thread().worker;
+    Worker* const worker = this_thread().worker;
     if (worker == nullptr || !worker->is_empty() || (to_skip_ != 0 && to_skip_-- != 0)) {
         return;
     }

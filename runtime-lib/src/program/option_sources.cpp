@@ -77,6 +77,9 @@ void OptionSources::complete(std::vector<std::string>& words)
             value = in_file[key_of(option)];
             origin = path;
         }
+        if (value.empty() && key_of(option) == "store") { // as `janusc run` sets it
+            value = variable(origin = "JANUS_DEFAULT_STORE");
+        }
         if (!value.empty() && !given(words, option->get_name())) {
             words.insert(words.begin(), option->get_name() + '=' + value);
             origins_[option->get_name()] = origin;

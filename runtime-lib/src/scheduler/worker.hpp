@@ -61,7 +61,16 @@ struct alignas(128) Worker {
         return tail.load(std::memory_order_relaxed) - head.load(std::memory_order_relaxed);
     }
 
-    bool is_empty() const noexcept { return queued() == 0 && lifo == nullptr; }
+    // Only in a turn of its own.
+    bool is_empty() noexcept
+    {
+        if (!enter()) {
+            return false;
+        }
+        bool const has_next = lifo != nullptr;
+        leave();
+        return !has_next && queued() == 0;
+    }
 
     // Runs soon, on this worker.
     void schedule(Runnable& runnable) noexcept
