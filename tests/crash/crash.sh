@@ -68,7 +68,8 @@ run_and_kill() {
     } <"$work/lines" >>"$work/history"
     wait $victim || status=$?
     # 2: the server was away just when it started.
-    ((status == 137 || (status == 2 && run % 10 == 5))) || give_up "exit code $status"
+    ((status == 137 || (status == 2 && run % 10 == 5))) ||
+        give_up "exit code $status after $run kills"
 } 2>>errors.log
 
 ((nodes == 1)) || source "$here/cluster_faults.sh"
@@ -80,8 +81,10 @@ for ((run = 1; run <= kills; ++run)); do
     run_and_kill
     if ((run % 50 == 0 || run == kills)); then
         for node in "${!process[@]}"; do end_node "$node" TERM; done
-        "$program" --store "$store" dump "$name" >>"$work/history" || give_up "no dump"
-        verdict=$(awk -f "$here/linearizable.awk" "$work/history") || give_up "$verdict"
+        "$program" --store "$store" dump "$name" >>"$work/history" ||
+            give_up "no dump after $run kills"
+        verdict=$(awk -f "$here/linearizable.awk" "$work/history") ||
+            give_up "after $run kills: $verdict"
         acknowledged=$((acknowledged + verdict))
         rm "$work/history"
     fi

@@ -76,11 +76,11 @@ test "no answered visit is lost" do
     println("some were elsewhere: ", visits_of_node < seen.sum())
 end
 TEXT
-run test --sim --nodes 3 --seeds 16 --faults all,crash spread.jan
+run test --sim --nodes 3 --seeds 40 --faults all,crash spread.jan
 expect_code 0
 first=$(cat output)
-[[ "$first" == "16 seeds passed"* ]] || fail "$first"
-run test --sim --nodes 3 --seeds 16 --faults all,crash spread.jan
+[[ "$first" == "40 seeds passed"* ]] || fail "$first"
+run test --sim --nodes 3 --seeds 40 --faults all,crash spread.jan
 expect_output "$first"
 run test --sim --nodes 3 --seed 1 spread.jan
 grep -q 'some were elsewhere: true' output || fail "the nodes share a variable: $(cat output)"

@@ -134,7 +134,7 @@ TEST_CASE("an actor that has ended stays dead when a node joins", "[world]")
 // Asks, monitors and links over borders, whatever happens to the nodes meanwhile.
 static std::string first_violation(std::optional<janus::Faults::Site> planted)
 {
-    for (std::uint64_t seed = 1; seed <= (planted ? 100 : 30); ++seed) {
+    for (std::uint64_t seed = 1; seed <= 100; ++seed) {
         std::vector<std::string> notes;
         Cluster sim(seed, 3, "all,crash", planted);
         std::array const far{sim.on_node(1), sim.on_node(2)};
