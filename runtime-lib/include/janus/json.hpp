@@ -100,7 +100,6 @@ inline Result<JsonValue, JsonError> json_parse(String const& text)
 
 namespace detail {
 
-void write_json_text(std::string& out, std::string_view text);
 void write_json_float(std::string& out, double value);
 void write_json_float(std::string& out, float value);
 // With line breaks and two blanks for each level.

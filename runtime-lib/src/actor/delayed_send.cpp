@@ -153,23 +153,17 @@ void SuspendedTimer::Drop::operator()(Envelope* dropped) const noexcept
 
 void resume_timer(Address actor, SuspendedTimer timer)
 {
-    struct Resume final : Call {
-        SuspendedTimer timer;
-        void run(Cell& cell) override
-        {
-            Duration const left =
-                milliseconds(std::max<std::int64_t>(timer.due - now_milliseconds(cell), 0));
-            auto* const sending = new DelayedSend(address_of(cell), timer.envelope.release());
-            auto own = std::make_unique<OwnDelayedSend>(*sending);
-            own->was_resumed = true;
-            remember(cell, std::move(own));
-            sending->start(cell, left);
-            sending->release();
-        }
-    };
-    auto const resume = std::make_shared<Resume>();
-    resume->timer = std::move(timer);
-    post_call(actor, resume);
+    auto resume = make_call([timer = std::move(timer)](Cell& cell) mutable {
+        Duration const left =
+            milliseconds(std::max<std::int64_t>(timer.due - now_milliseconds(cell), 0));
+        auto* const sending = new DelayedSend(address_of(cell), timer.envelope.release());
+        auto own = std::make_unique<OwnDelayedSend>(*sending);
+        own->was_resumed = true;
+        remember(cell, std::move(own));
+        sending->start(cell, left);
+        sending->release();
+    });
+    post_call(actor, std::move(resume));
 }
 
 void cancel_delayed(DelayedSend* sending) noexcept

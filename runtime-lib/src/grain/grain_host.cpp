@@ -22,37 +22,16 @@ namespace {
 
 constinit std::atomic<GrainTypeMark const*> last_mark{nullptr};
 
-class WakeUp final : public Call {
-public:
-    void run(Cell& cell) override { activation_of(cell).request_activation(); }
-};
+std::shared_ptr<Call> go_to_sleep(DeactivationReason reason)
+{
+    return make_call([reason](Cell& cell) { activation_of(cell).request_sleep(reason); });
+}
 
-class GoToSleep final : public Call {
-public:
-    explicit GoToSleep(DeactivationReason reason) : reason_(reason) {}
-    void run(Cell& cell) override { activation_of(cell).request_sleep(reason_); }
-
-private:
-    DeactivationReason const reason_;
-};
-
-class TakeNote final : public Call {
-public:
-    explicit TakeNote(GrainNote note) : note_(std::move(note)) {}
-    void run(Cell& cell) override { activation_of(cell).route()->take(note_); }
-
-private:
-    GrainNote const note_;
-};
-
-class Sweep final : public Call {
-public:
-    explicit Sweep(std::int64_t instant) : instant_(instant) {}
-    void run(Cell& cell) override { activation_of(cell).sleep_if_idle(instant_); }
-
-private:
-    std::int64_t const instant_;
-};
+std::shared_ptr<Call> take_note(GrainNote note)
+{
+    return make_call(
+        [note = std::move(note)](Cell& cell) { activation_of(cell).route()->take(note); });
+}
 
 } // namespace
 
@@ -146,7 +125,7 @@ GrainName GrainHost::name_of(std::uint32_t generation)
 
 void GrainHost::tell(Address grain, GrainNote note)
 {
-    post_call(grain, std::make_shared<TakeNote>(std::move(note)));
+    post_call(grain, take_note(std::move(note)));
 }
 
 Address GrainHost::find(GrainType const& type, std::string key)
@@ -274,14 +253,15 @@ void GrainHost::wake_all()
 
 void GrainHost::sweep(std::int64_t elapsed_milliseconds)
 {
-    auto const sweep = std::make_shared<Sweep>(elapsed_milliseconds);
+    auto const sweep =
+        make_call([=](Cell& cell) { activation_of(cell).sleep_if_idle(elapsed_milliseconds); });
     for_each_cell([&](Cell& cell) { post_call(address_of(cell), sweep); });
 }
 
 void GrainHost::stop()
 {
     stopping_.store(true, std::memory_order_seq_cst);
-    auto const sleep = std::make_shared<GoToSleep>(DeactivationReason::shutdown);
+    auto const sleep = go_to_sleep(DeactivationReason::shutdown);
     for_each_cell([&](Cell& cell) { post_call(address_of(cell), sleep); });
     runtime_.block_until([this] { return awake_.load(std::memory_order_acquire) == 0; },
                          runtime_.elapsed_milliseconds() + runtime_.shutdown_milliseconds());
@@ -315,15 +295,15 @@ Address find_grain(Runtime& runtime, GrainType const& type, std::string key)
 
 void wake_grain_up(Address grain)
 {
-    post_call(grain, std::make_shared<WakeUp>());
+    post_call(grain, make_call([](Cell& cell) { activation_of(cell).request_activation(); }));
 }
 
 void put_grain_to_sleep(Address grain)
 {
     if (grain.is_grain() && grain.cell->runtime->nodes != nullptr) {
-        return post_call(grain, std::make_shared<TakeNote>(GrainNote{GrainNote::sleep}));
+        return post_call(grain, take_note(GrainNote{GrainNote::sleep}));
     }
-    post_call(grain, std::make_shared<GoToSleep>(DeactivationReason::requested));
+    post_call(grain, go_to_sleep(DeactivationReason::requested));
 }
 
 std::string encoded_key(Option<std::string> encoded)

@@ -54,8 +54,8 @@ void GrainActivation::load_row(std::shared_ptr<GrainLoad> load, std::size_t name
     };
     std::string_view const stored_as = name == 0 ? type_.name : type_.older_names[name - 1];
     try {
-        StoreKey const key{std::string(stored_as), key_};
-        route_ ? route_->load(key, loaded) : host_.store().load(key, loaded);
+        StoreKey key{std::string(stored_as), key_};
+        route_ ? route_->load(std::move(key), loaded) : host_.store().load(std::move(key), loaded);
     } catch (StoreError const& error) {
         std::string text = error.what();
         if (auto const end_of_cause = text.find('\n'); end_of_cause != std::string::npos) {

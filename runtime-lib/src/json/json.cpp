@@ -217,32 +217,6 @@ bool operator==(JsonValue const& a, JsonValue const& b)
 
 namespace detail {
 
-void write_json_text(std::string& out, std::string_view text)
-{
-    constexpr std::string_view digits = "0123456789abcdef";
-    out += '"';
-    for (char const letter : text) {
-        auto const code = static_cast<unsigned char>(letter);
-        if (letter == '"' || letter == '\\') {
-            out += '\\';
-            out += letter;
-        } else if (letter == '\n') {
-            out += "\\n";
-        } else if (letter == '\t') {
-            out += "\\t";
-        } else if (letter == '\r') {
-            out += "\\r";
-        } else if (code < 0x20) {
-            out += "\\u00";
-            out += digits[code >> 4];
-            out += digits[code & 0xF];
-        } else {
-            out += letter;
-        }
-    }
-    out += '"';
-}
-
 // JSON knows neither infinities nor NaN.
 void write_json_float(std::string& out, double value)
 {

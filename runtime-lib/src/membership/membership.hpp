@@ -60,6 +60,7 @@ private:
 
     // -- proposals.cpp
     void propose(TableRequest& request);
+    void take_own_step(Roster& next);
     void remove_the_dead(Roster& next, TableRequest& request) const;
     void vote(Roster& next);
     void apply_to_join(Roster& next);

@@ -11,9 +11,19 @@ void Membership::propose(TableRequest& request)
     Roster next = stored_;
     remove_the_dead(next, request);
     // Anything else was decided for the view that the others have seen.
+    if (next.view == stored_.view) {
+        take_own_step(next);
+    }
+    // A vote of unknown outcome may still land, until the version has changed.
+    if (next != stored_ || (next.is_active(self_) && probes_->must_retract())) {
+        request.document = next.document();
+    }
+}
+
+void Membership::take_own_step(Roster& next)
+{
     Member* const self = next.find(self_);
-    if (next.view != stored_.view) {
-    } else if (self == nullptr) {
+    if (self == nullptr) {
         apply_to_join(next);
     } else if (self->is_live() && is_leaving_) {
         next.remove(self_, Member::left, "shutdown", wall_time());
@@ -24,10 +34,6 @@ void Membership::propose(TableRequest& request)
         ++next.view;
     } else if (self->status == Member::active) {
         vote(next);
-    }
-    // A vote of unknown outcome may still land, until the version has changed.
-    if (next != stored_ || (next.is_active(self_) && probes_->must_retract())) {
-        request.document = next.document();
     }
 }
 

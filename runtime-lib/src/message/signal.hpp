@@ -59,6 +59,20 @@ public:
     virtual void refuse() noexcept {}
 };
 
+// A call that runs `work(cell)`, and does nothing if the cell is gone.
+template <class F> std::shared_ptr<Call> make_call(F work)
+{
+    class Work final : public Call {
+    public:
+        explicit Work(F function) : work_(std::move(function)) {}
+        void run(Cell& cell) override { work_(cell); }
+
+    private:
+        F work_;
+    };
+    return std::make_shared<Work>(std::move(work));
+}
+
 // What `to` is told of `actor`, or asked by it.
 void post_signal_about(Address to, Signal::Kind kind, Address actor, std::uint64_t monitor = 0,
                        ExitReason reason = {}) noexcept;

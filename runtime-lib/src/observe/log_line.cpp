@@ -4,21 +4,17 @@
 
 #include <fmt/core.h>
 
+#include <janus/values/text.hpp>
+
 #include "seams/real_world.hpp"
 
 namespace janus::detail {
 
 std::string json_quoted(std::string_view text)
 {
-    std::string quoted = "\"";
-    for (char const letter : text) {
-        if (static_cast<unsigned char>(letter) < ' ') {
-            quoted += fmt::format("\\u{:04x}", int{letter});
-        } else {
-            quoted.append(letter == '"' || letter == '\\' ? 1 : 0, '\\') += letter;
-        }
-    }
-    return quoted + '"';
+    std::string quoted;
+    write_json_text(quoted, text);
+    return quoted;
 }
 
 std::string json_log_line(LogLevel level, std::string_view message, std::string_view fields)

@@ -160,15 +160,9 @@ private:
 // Runs `work(peer)` in its turn. Any thread.
 template <class F> void post_to_peer(Cell& cell, F work)
 {
-    class Work final : public Call {
-    public:
-        explicit Work(F work) : work_(std::move(work)) {}
-        void run(Cell& cell) override { work_(static_cast<Peer&>(*cell.body)); }
-
-    private:
-        F work_;
-    };
-    post_call(Address{&cell, Peer::own_generation, 0}, std::make_shared<Work>(std::move(work)));
+    auto call = make_call(
+        [work = std::move(work)](Cell& own) mutable { work(static_cast<Peer&>(*own.body)); });
+    post_call(Address{&cell, Peer::own_generation, 0}, std::move(call));
 }
 
 } // namespace janus::detail

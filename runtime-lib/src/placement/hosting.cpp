@@ -39,7 +39,7 @@ void Hosting::load(StoreKey key, Store::Loaded done)
 
 void Hosting::grant(Ticket ticket)
 {
-    has_holders(); // those of nodes that are gone would pile up
+    forget_lost_holders(); // they would pile up
     has_granted_ = true;
     holders_.push_back({ticket});
     context_.tell(ticket, {GrainNote::granted});
@@ -73,11 +73,16 @@ void Hosting::recall()
     }
 }
 
-bool Hosting::has_holders()
+void Hosting::forget_lost_holders()
 {
     std::erase_if(holders_, [this](Holder const& holder) {
         return is_node_lost(context_.on(holder.ticket.node));
     });
+}
+
+bool Hosting::has_holders()
+{
+    forget_lost_holders();
     return !holders_.empty();
 }
 

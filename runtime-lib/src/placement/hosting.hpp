@@ -57,6 +57,8 @@ private:
         bool watches = false;
     };
 
+    void forget_lost_holders();
+
     RouteContext& context_;
     Address const address_;
     GrainType const& type_;

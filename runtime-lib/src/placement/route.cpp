@@ -328,13 +328,10 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
 
 void post_to_route(Address grain, std::function<void(Route&)> work)
 {
-    struct Work final : Call {
-        std::function<void(Route&)> work;
-        void run(Cell& cell) override { work(static_cast<Route&>(*activation_of(cell).route())); }
-    };
-    auto const call = std::make_shared<Work>();
-    call->work = std::move(work);
-    post_call(grain, call);
+    auto call = make_call([work = std::move(work)](Cell& cell) {
+        work(static_cast<Route&>(*activation_of(cell).route()));
+    });
+    post_call(grain, std::move(call));
 }
 
 } // namespace janus::detail

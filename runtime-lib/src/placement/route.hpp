@@ -73,8 +73,8 @@ private:
     std::unique_ptr<Move> move_; // whose row is being given away
 
     NodeId hint_ = 0; // who knows more than the store will soon
-    bool is_pinned_ =
-        false; // somebody was told that it is here, which a sleep must not undo at once
+    // Somebody was told that it is here, which a sleep must not undo at once.
+    bool is_pinned_ = false;
     std::uint32_t attempts_ = 0; // since it last knew the host
     std::int64_t used_ = 0;      // when; while it knows no host, since when it tries
 };

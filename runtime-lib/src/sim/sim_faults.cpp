@@ -6,19 +6,24 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::array<std::pair<std::string_view, bool FaultKinds::*>, 12> words{
-    {{"yield", &FaultKinds::yield},
-     {"wake", &FaultKinds::wake},
-     {"late", &FaultKinds::late},
-     {"sleep", &FaultKinds::sleep},
-     {"store", &FaultKinds::store},
-     {"refuse", &FaultKinds::refuse},
-     {"net", &FaultKinds::net},
-     {"crash", &FaultKinds::crash},
-     {"freeze", &FaultKinds::freeze},
-     {"move", &FaultKinds::move},
-     {"drain", &FaultKinds::drain},
-     {"partition", &FaultKinds::partition}}};
+struct Word {
+    std::string_view text;
+    bool FaultKinds::*kind;
+    bool is_in_all = true;
+};
+
+constexpr std::array<Word, 12> words{{{"yield", &FaultKinds::yield},
+                                      {"wake", &FaultKinds::wake},
+                                      {"late", &FaultKinds::late},
+                                      {"sleep", &FaultKinds::sleep},
+                                      {"store", &FaultKinds::store},
+                                      {"refuse", &FaultKinds::refuse, false},
+                                      {"net", &FaultKinds::net},
+                                      {"crash", &FaultKinds::crash, false},
+                                      {"freeze", &FaultKinds::freeze},
+                                      {"move", &FaultKinds::move},
+                                      {"drain", &FaultKinds::drain, false},
+                                      {"partition", &FaultKinds::partition, false}}};
 
 // Small seeds that follow each other make much the same first numbers; these do not.
 std::uint64_t scattered(std::uint64_t seed)
@@ -47,10 +52,8 @@ FaultKinds FaultKinds::named(std::string_view list)
 {
     FaultKinds named;
     for (std::string_view const word : words_of(list)) {
-        for (auto const& [known, kind] : words) {
-            named.*kind = named.*kind || word == known ||
-                          (word == "all" && known != "refuse" && known != "crash" &&
-                           known != "drain" && known != "partition");
+        for (auto const& [known, kind, is_in_all] : words) {
+            named.*kind = named.*kind || word == known || (word == "all" && is_in_all);
         }
     }
     return named;
@@ -59,12 +62,12 @@ FaultKinds FaultKinds::named(std::string_view list)
 std::string FaultKinds::problem_with(std::string_view list)
 {
     std::string choice;
-    for (auto const& [known, kind] : words) {
+    for (auto const& [known, kind, is_in_all] : words) {
         choice += (choice.empty() ? "" : ",") + std::string(known);
     }
     for (std::string_view const word : words_of(list)) {
         bool known = word == "all" || word == "none";
-        for (auto const& [text, kind] : words) {
+        for (auto const& [text, kind, is_in_all] : words) {
             known = known || word == text;
         }
         if (!known) {
@@ -79,7 +82,7 @@ FaultKinds FaultKinds::chosen_by(std::uint64_t seed) const
 {
     SeededRandom random(scattered(seed));
     FaultKinds chosen = *this;
-    for (auto const& [known, kind] : words) {
+    for (auto const& [known, kind, is_in_all] : words) {
         bool const armed = random.next() >> 62 == 0;
         chosen.*kind = this->*kind && (armed || always);
     }

@@ -90,10 +90,7 @@ void SimNetwork::connect(std::size_t from, std::string const& address, Net::Conn
     pipes_.push_back(there);
     pipes_.push_back(back);
     timeline_.at(timeline_.now() + delay(), to, [this, address, there, back] {
-        auto const accepts = listeners_.find(address);
-        if (accepts != listeners_.end()) {
-            accepts->second.second(std::make_unique<SimStream>(*this, there, back));
-        }
+        listeners_.at(address).second(std::make_unique<SimStream>(*this, there, back));
     });
     answer(
         std::make_shared<std::unique_ptr<Stream>>(std::make_unique<SimStream>(*this, back, there)));

@@ -61,22 +61,23 @@ public:
     // Some nodes lose the others, in one direction or both, or the store, or stand still.
     void partition()
     {
+        enum How { one_way, both_ways, both_ways_and_store, store_only, frozen, ways };
         std::uint64_t const side = random_.next();
-        std::size_t const how = below(5);
+        auto const how = static_cast<How>(below(ways));
         Duration const time = up_to(30'000);
         for (std::size_t const from : world_.living()) {
             if ((side >> from % 64 & 1) == 0) {
                 continue;
             }
             for (std::size_t const to : world_.living()) {
-                if (how <= 2 && (side >> to % 64 & 1) == 0) {
+                if (how <= both_ways_and_store && (side >> to % 64 & 1) == 0) {
                     world_.cut(from, to);
-                    world_.cut(to, how == 0 ? to : from);
+                    world_.cut(to, how == one_way ? to : from);
                 }
             }
-            if (how == 2 || how == 3) {
+            if (how == both_ways_and_store || how == store_only) {
                 world_.store().cut(from);
-            } else if (how == 4) {
+            } else if (how == frozen) {
                 world_.freeze(from, time);
             }
         }

@@ -95,6 +95,32 @@ void write_quoted(std::string& out, std::string_view text)
     out += '"';
 }
 
+void write_json_text(std::string& out, std::string_view text)
+{
+    constexpr std::string_view digits = "0123456789abcdef";
+    out += '"';
+    for (char const letter : text) {
+        auto const code = static_cast<unsigned char>(letter);
+        if (letter == '"' || letter == '\\') {
+            out += '\\';
+            out += letter;
+        } else if (letter == '\n') {
+            out += "\\n";
+        } else if (letter == '\t') {
+            out += "\\t";
+        } else if (letter == '\r') {
+            out += "\\r";
+        } else if (code < 0x20) {
+            out += "\\u00";
+            out += digits[code >> 4];
+            out += digits[code & 0xF];
+        } else {
+            out += letter;
+        }
+    }
+    out += '"';
+}
+
 void write_bytes(std::string& out, std::string_view bytes)
 {
     out += "b\"";

@@ -31,6 +31,7 @@ void write_float(std::string& out, double value);
 void write_float(std::string& out, float value);
 void write_char(std::string& out, char32_t value);
 void write_quoted(std::string& out, std::string_view text);
+void write_json_text(std::string& out, std::string_view text);
 void write_bytes(std::string& out, std::string_view bytes);
 
 template <class T> void write_text(std::string& out, T const& value, bool nested);
