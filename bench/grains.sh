@@ -22,6 +22,30 @@ write() {
     "$1/grains" --store "$2" write "$3"
 }
 
+# The engine on the store's own table, as the program has left it.
+write_in_store() {
+    "${1/engine/now}/grains" --store "$2" write "$3" >figure
+    [[ "$1" == engine ]] && now/bare_sqlite "$2" $(($3 / 2)) own || cat figure
+}
+
+activate() {
+    "${1/engine/now}/grains" --store "$2" activate "$3" >figure
+    [[ "$1" == engine ]] && now/bare_sqlite "$2" 100 read || cat figure
+}
+
+awake() { [[ "$1" == engine ]] || "$1/grains" --store "$2" awake "$3"; }
+asleep() { [[ "$1" == engine ]] || "$1/grains" --store "$2" asleep "$3"; }
+
+# From the start of the process to its end.
+first_answer() {
+    [[ "$1" == now ]] || return 0
+    now/grains --store "$2" first 1
+    now/bare_sqlite "$2" "$3" grow
+    local begun=${EPOCHREALTIME/[.,]/}
+    now/grains --store "$2" first 1
+    echo $((${EPOCHREALTIME/[.,]/} - begun))
+}
+
 write_postgresql() {
     local url="postgresql:///postgres?user=janus&host=$server" batch=$((($3 + 1) / 2))
     [[ "$1" != now ]] || now/grains --store "$url" write "$3"
@@ -79,6 +103,11 @@ for place in disk ram; do
     row "$place: a lone write" write "${!place}" 1
     row "$place: 200 callers, 1,000 grains" write "${!place}" 200
 done
+row "ram: the same, on the store's table" write_in_store "$ram" 200
+row "ram: wake a small grain" activate "$ram" 10000
+rounds=1 row "bytes for each grain awake" awake "$ram" 200000
+rounds=1 row "bytes for each grain asleep" asleep "$ram" 200000
+rounds=1 row "disk: first answer, 10 million stored" first_answer "$disk" 10000000
 row "disk: wake a grain of 100 MB" wake "$disk" 100000
 postgresql start || exit 0
 postgresql sql "CREATE TABLE rows AS SELECT 'a' AS type, key, 0 AS etag, repeat('x', 32) AS bytes

@@ -138,6 +138,7 @@ std::string actor_traits_text(cpp::Actor const& actor)
     std::string facts;
     if (actor.grain) {
         facts += "static constexpr bool grain = true;\n";
+        facts += "static constexpr bool hibernates = true;\n";
         facts += "using key = std::tuple<" + actor.key + ">;\n";
         facts += "static constexpr std::uint32_t revision = " + actor.revision + ";\n";
         if (!actor.persist.empty())

@@ -46,6 +46,7 @@ class Faults {
 public:
     enum class Site : std::uint8_t {
         grain_sleeps,    // though it is not long idle
+        node_is_crowded, // so that an idle grain hibernates
         commit_is_late,  // a write or a read of the store takes a while
         outcome_unknown, // the store does not say whether it has written
         commit_refused,

@@ -78,6 +78,7 @@ struct Extras : Pooled {
     std::vector<Envelope*> called_back;
 
     std::uint64_t incarnation = 0; // counts those that have ended
+    bool awaits_token = false;     // a cancel token may call back into this one
     OwnTimers timers;
 
     std::unique_ptr<CrashRecord> crashes;

@@ -86,6 +86,8 @@ void release_request(std::uintptr_t request) noexcept
     }
 }
 
+} // namespace
+
 void destroy_frames(Cell& cell) noexcept
 {
     if (cell.extras != nullptr) {
@@ -104,6 +106,8 @@ void destroy_frames(Cell& cell) noexcept
     // A handler that was receiving another message gives its own back.
     release_request(std::exchange(cell.request, 0));
 }
+
+namespace {
 
 // Answers that the incarnation still owes are given with the error.
 void end_handlers(Cell& cell, AskError const* owed) noexcept
@@ -413,7 +417,9 @@ Turn dispose(Cell& cell, ExitReason const& reason)
     if (Observer* const observer = cell.runtime->observer()) [[unlikely]] {
         observer->forget(cell);
     }
-    cell.runtime->release_cell(cell);
+    cell.owner.load(std::memory_order_relaxed) == Owner::grain
+        ? cell.runtime->release_cell_later(cell)
+        : cell.runtime->release_cell(cell);
     return Turn::over;
 }
 

@@ -36,6 +36,8 @@ void tell_watchers(Cell& cell, ExitReason const& reason);
 // The actor is gone for good.
 Turn dispose(Cell& cell, ExitReason const& reason);
 
+// Its coroutines and tasks end where they are; the object stays.
+void destroy_frames(Cell& cell) noexcept;
 // Destroys the frames and the object of a cell that is not running and cannot be; it is then to be
 // killed.
 void destroy_now(Cell& cell) noexcept;

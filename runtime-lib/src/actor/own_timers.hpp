@@ -53,6 +53,10 @@ public:
         }
         timers_.push_back(std::move(timer));
     }
+    bool are_over() const noexcept
+    {
+        return std::ranges::all_of(timers_, [](auto const& timer) { return timer->is_over(); });
+    }
     // Of those that were set on this node.
     std::vector<std::string_view> messages() const
     {

@@ -120,6 +120,9 @@ bool settle_grain(Cell& cell, Extras& extras, Turn& outcome)
     case Activation::Step::failed:
         outcome = crash(cell, extras.grain->failure());
         return false;
+    case Activation::Step::hibernate:
+        outcome = extras.grain->hibernate() ? Turn::over : Turn::goes_on;
+        return false;
     case Activation::Step::sleep:
         extras.exit_reason = ExitReason{};
         outcome = begin_stop(cell);

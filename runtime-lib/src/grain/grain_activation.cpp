@@ -32,15 +32,25 @@ AnswerSlot* first_request(Cell const& cell) noexcept
     return nullptr;
 }
 
-Grain::Grain(Cell& cell, GrainActivation& activation) : activation_(activation)
+Grain::Grain(GrainActivation& activation) : activation_(&activation)
 {
-    (void)cell;
-    activation_.attach(*this);
+    activation.attach(*this);
 }
 
 Grain::~Grain()
 {
-    activation_.detach();
+    if (activation_ != nullptr) {
+        activation_->detach();
+    }
+}
+
+void Grain::belong_to(GrainActivation* activation)
+{
+    activation_ = activation;
+    if (activation != nullptr) {
+        activation->attach(*this);
+        open_mailbox(activation->cell());
+    }
 }
 
 GrainActivation::GrainActivation(GrainHost& host, GrainType const& type, std::string const& key,

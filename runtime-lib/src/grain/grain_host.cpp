@@ -20,6 +20,8 @@ namespace janus::detail {
 
 namespace {
 
+constexpr std::int64_t many_cells = 2'048;
+
 constinit std::atomic<GrainTypeMark const*> last_mark{nullptr};
 
 std::shared_ptr<Call> go_to_sleep(DeactivationReason reason)
@@ -62,46 +64,24 @@ bool program_has_durable_grains()
 GrainHost::GrainHost(Runtime& runtime, Stores* stores, std::string where, std::string program)
     : runtime_(runtime), stores_(stores), where_(std::move(where)), program_(std::move(program)),
       store_trouble_(runtime.log())
-{}
+{
+    for (std::uint32_t shard = 0; shard < NameTable::shards; ++shard) {
+        shards_.emplace_back(archive_, shard);
+    }
+}
 
 // The cells outlive their grains.
 GrainHost::~GrainHost()
 {
     runtime_.grains = nullptr;
-    for (Shard& shard : shards_) {
-        for (Name const& name : shard.names) {
-            if (name.activation) {
-                name.activation->cell().generation.store(name.activation->former_generation,
-                                                         std::memory_order_release);
+    for (NameTable& shard : shards_) {
+        for (NameRecord const* const name : shard.records()) {
+            if (name->activation) {
+                name->activation->cell().generation.store(name->activation->former_generation,
+                                                          std::memory_order_release);
             }
         }
     }
-}
-
-std::size_t GrainHost::Hash::operator()(Identity identity) const noexcept
-{
-    std::hash<std::string_view> const hash;
-    return hash(identity.key) * 31 + hash(identity.type);
-}
-
-std::size_t GrainHost::Hash::operator()(Name const* name) const noexcept
-{
-    return (*this)(Identity{name->type->name, name->key});
-}
-
-bool GrainHost::Equal::operator()(Name const* name, Identity identity) const noexcept
-{
-    return name->key == identity.key && name->type->name == identity.type;
-}
-
-bool GrainHost::Equal::operator()(Identity identity, Name const* name) const noexcept
-{
-    return (*this)(name, identity);
-}
-
-GrainHost::Name& GrainHost::name_of(Shard& shard, std::uint32_t generation) const
-{
-    return shard.names[(generation & ~grain_generation) / shards_.size()];
 }
 
 Address GrainHost::find(std::string_view type, std::string key, Protocols const& protocols)
@@ -117,9 +97,9 @@ Address GrainHost::find(std::string_view type, std::string key, Protocols const&
 
 GrainName GrainHost::name_of(std::uint32_t generation)
 {
-    Shard& shard = shard_of(generation & ~grain_generation);
+    NameTable& shard = shards_[NameTable::shard_of(generation)];
     LockGuard const guard(shard.lock);
-    Name const& name = name_of(shard, generation);
+    NameRecord const& name = shard.find(generation);
     return {name.type->name, name.key};
 }
 
@@ -130,33 +110,23 @@ void GrainHost::tell(Address grain, GrainNote note)
 
 Address GrainHost::find(GrainType const& type, std::string key)
 {
-    Identity const identity{type.name, key};
-    std::size_t const place = Hash()(identity) % shards_.size();
-    Shard& shard = shards_[place];
+    NameTable& shard = shards_[NameTable::shard_of(type, key)];
     LockGuard const guard(shard.lock);
-    auto const known = shard.known.find(identity);
-    if (known != shard.known.end()) {
-        return address_of_name(**known);
-    }
-    auto const generation = static_cast<std::uint32_t>(shard.names.size() * shards_.size() + place);
-    Name& name = shard.names.emplace_back(
-        Name{&type, std::move(key), generation | grain_generation, 0, nullptr});
-    shard.known.insert(&name);
-    return address_of_name(name);
+    return address_of_name(shard, shard.find(type, std::move(key)));
 }
 
 Address GrainHost::find(std::uint32_t generation, bool for_message)
 {
-    Shard& shard = shard_of(generation & ~grain_generation);
+    NameTable& shard = shards_[NameTable::shard_of(generation)];
     LockGuard const guard(shard.lock);
-    Address const found = address_of_name(name_of(shard, generation));
+    Address const found = address_of_name(shard, shard.find(generation));
     // Under this lock it is closed only by a stop: see `let_go`.
     bool const stops = (found.cell->inbox.load(std::memory_order_acquire) & closed) != 0;
     return for_message && stops ? Address{} : found;
 }
 
 // Under the lock of its shard. Gives the grain a cell if it has none.
-Address GrainHost::address_of_name(Name& name)
+Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
 {
     if (!name.activation) {
         Cell& made = cell_of_kind(open_cell(runtime_), *name.type->kind);
@@ -170,13 +140,25 @@ Address GrainHost::address_of_name(Name& name)
         name.activation->former_generation = made.generation.load(std::memory_order_relaxed);
         made.generation.store(name.generation, std::memory_order_release);
         extras_of(made).grain = name.activation.get();
+        if (name.hibernation) {
+            name.activation->resume(std::move(name.hibernation));
+        }
+        shard.woke_up(name);
+        cells_.fetch_add(1, std::memory_order_relaxed);
         // Its first turn parks it, ready for a message.
         runtime_.ready(made);
     }
     return address_of(name.activation->cell());
 }
 
-bool GrainHost::let_go(Cell& cell)
+bool GrainHost::is_crowded() noexcept
+{
+    return (cells_.load(std::memory_order_relaxed) > many_cells ||
+            runtime_.strikes(Faults::Site::node_is_crowded)) &&
+           runtime_.observer() == nullptr && !is_stopping();
+}
+
+bool GrainHost::let_go(Cell& cell, std::function<std::unique_ptr<Hibernation>()> const& pack)
 {
     // Its counts are still asked for.
     if (runtime_.observer() != nullptr) {
@@ -185,7 +167,7 @@ bool GrainHost::let_go(Cell& cell)
     std::uint32_t const generation = cell.generation.load(std::memory_order_relaxed);
     std::unique_ptr<GrainActivation> activation;
     {
-        Shard& shard = shard_of(generation & ~grain_generation);
+        NameTable& shard = shards_[NameTable::shard_of(generation)];
         LockGuard const guard(shard.lock);
         // A sender that finds it closed looks for the grain's next cell, under this lock.
         std::uintptr_t empty = 0;
@@ -193,8 +175,15 @@ bool GrainHost::let_go(Cell& cell)
                                                 std::memory_order_relaxed)) {
             return false;
         }
-        activation = std::move(name_of(shard, generation).activation);
+        NameRecord& name = shard.find(generation);
+        activation = std::move(name.activation);
+        if (pack) {
+            name.hibernation = pack();
+        } else if (!is_stopping()) { // then the archive is not worth its time
+            shard.fell_asleep(name);
+        }
     }
+    cells_.fetch_sub(1, std::memory_order_relaxed);
     cell.generation.store(activation->former_generation, std::memory_order_release);
     dispose(cell, ExitReason{});
     return true;
@@ -236,14 +225,28 @@ void GrainHost::release(StoreKey key)
 
 void GrainHost::for_each_cell(std::function<void(Cell&)> const& visit)
 {
-    for (Shard& shard : shards_) {
+    for (NameTable& shard : shards_) {
         LockGuard const guard(shard.lock);
-        for (Name const& name : shard.names) {
-            if (name.activation) {
-                visit(name.activation->cell());
+        for (NameRecord const* const name : shard.records()) {
+            if (name->activation) {
+                visit(name->activation->cell());
             }
         }
     }
+}
+
+std::vector<std::uint32_t> GrainHost::hibernating()
+{
+    std::vector<std::uint32_t> found;
+    for (NameTable& shard : shards_) {
+        LockGuard const guard(shard.lock);
+        for (NameRecord const* const name : shard.records()) {
+            if (name->hibernation) {
+                found.push_back(name->generation);
+            }
+        }
+    }
+    return found;
 }
 
 void GrainHost::wake_all()
@@ -256,6 +259,9 @@ void GrainHost::sweep(std::int64_t elapsed_milliseconds)
     auto const sweep =
         make_call([=](Cell& cell) { activation_of(cell).sleep_if_idle(elapsed_milliseconds); });
     for_each_cell([&](Cell& cell) { post_call(address_of(cell), sweep); });
+    for (std::uint32_t const generation : hibernating()) {
+        post_call(find(generation, false), sweep);
+    }
 }
 
 void GrainHost::stop()
@@ -263,8 +269,19 @@ void GrainHost::stop()
     stopping_.store(true, std::memory_order_seq_cst);
     auto const sleep = go_to_sleep(DeactivationReason::shutdown);
     for_each_cell([&](Cell& cell) { post_call(address_of(cell), sleep); });
-    runtime_.block_until([this] { return awake_.load(std::memory_order_acquire) == 0; },
-                         runtime_.elapsed_milliseconds() + runtime_.shutdown_milliseconds());
+    // A crowd at a time: all at once would take five times the memory.
+    std::int64_t const due = runtime_.elapsed_milliseconds() + runtime_.shutdown_milliseconds();
+    std::int64_t const most = cells_.load(std::memory_order_relaxed) + 4 * many_cells;
+    for (std::uint32_t const generation : hibernating()) {
+        while (cells_.load(std::memory_order_relaxed) > most) {
+            if (runtime_.elapsed_milliseconds() >= due) {
+                return;
+            }
+            runtime_.block_until([] { return false; }, runtime_.elapsed_milliseconds() + 1);
+        }
+        find(generation, false);
+    }
+    runtime_.block_until([this] { return awake_.load(std::memory_order_acquire) == 0; }, due);
 }
 
 void GrainHost::fell_asleep() noexcept

@@ -3,7 +3,6 @@
 // grain that sleeps gives its cell back; only its name stays, for those who still refer to it. Any
 // thread may use it.
 
-#include <array>
 #include <atomic>
 #include <cstdint>
 #include <deque>
@@ -13,13 +12,12 @@
 #include <string_view>
 #include <vector>
 
-#include <boost/unordered/unordered_flat_set.hpp>
-
 #include <janus/detail/grain/grain_activation.hpp>
 #include <janus/detail/message/address.hpp>
 #include <janus/store.hpp>
 
 #include "grain/grain_route.hpp"
+#include "grain/name_table.hpp"
 #include "grain/store_trouble.hpp"
 #include "message/grain_directory.hpp"
 #include "seams/lock.hpp"
@@ -43,8 +41,11 @@ public:
     void tell(Address grain, GrainNote note) override;
     // Each cell looks again where its grain lives.
     void wake_all();
-    // In the turn of a sleeping grain: false if somebody has just sent it something.
-    bool let_go(Cell& cell);
+    // Takes a grain's cell back, in its turn: false if somebody has just sent it something. If it
+    // is awake, `pack` gives what is left of it.
+    bool let_go(Cell& cell, std::function<std::unique_ptr<Hibernation>()> const& pack = {});
+    // So many grains have a cell that the idle ones should hibernate.
+    bool is_crowded() noexcept;
     // Throws StoreError.
     Store& store();
     // Gives up what `Store::load` gave, if the store is open.
@@ -72,39 +73,11 @@ public:
     GrainRoutes* routes = nullptr;
 
 private:
-    struct Name {
-        GrainType const* type;
-        std::string key;
-        std::uint32_t generation; // of all its cells
-        std::uint32_t number = 0; // the Pid's
-        std::unique_ptr<GrainActivation> activation;
-    };
-    // Finds a name by its type and key.
-    struct Identity {
-        std::string_view type;
-        std::string_view key;
-    };
-    struct Hash {
-        using is_transparent = void;
-        std::size_t operator()(Identity identity) const noexcept;
-        std::size_t operator()(Name const* name) const noexcept;
-    };
-    struct Equal {
-        using is_transparent = void;
-        bool operator()(Name const* a, Name const* b) const noexcept { return a == b; }
-        bool operator()(Name const* name, Identity identity) const noexcept;
-        bool operator()(Identity identity, Name const* name) const noexcept;
-    };
-    struct Shard {
-        Lock lock;
-        std::deque<Name> names; // the generation says where
-        boost::unordered_flat_set<Name*, Hash, Equal> known;
-    };
-
+    // `visit` may not use the host.
     void for_each_cell(std::function<void(Cell&)> const& visit);
-    Address address_of_name(Name& name);
-    Name& name_of(Shard& shard, std::uint32_t generation) const;
-    Shard& shard_of(std::uint32_t generation) { return shards_[generation % shards_.size()]; }
+    // Their generations.
+    std::vector<std::uint32_t> hibernating();
+    Address address_of_name(NameTable& shard, NameRecord& name);
 
     Runtime& runtime_;
     Stores* const stores_;
@@ -112,7 +85,9 @@ private:
     std::string const program_;
     std::atomic<bool> stopping_{false};
     std::atomic<std::int64_t> awake_{0};
-    std::array<Shard, 64> shards_;
+    std::atomic<std::int64_t> cells_{0};
+    NameArchive archive_;
+    std::deque<NameTable> shards_;
     Lock reported_lock_;
     std::set<std::string> reported_;
     Lock store_lock_;

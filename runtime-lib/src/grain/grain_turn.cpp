@@ -19,6 +19,7 @@ namespace janus::detail {
 
 GrainActivation::Step GrainActivation::before_wait(Wait wait)
 {
+    now_->resumed_from.reset();
     try {
         if (!may_answer()) {
             return Step::wait;
@@ -271,7 +272,11 @@ GrainActivation::Step GrainActivation::step_for_idleness()
     bool const others = ++now_->messages % turn_budget == 0;
     cell_.messages_left.store(others ? 0 : 1, std::memory_order_relaxed);
     if (std::exchange(now_->took_message, false)) {
-        now_->idle_since = now_milliseconds(cell_);
+        // It waits for twice its last pause, so that a grain in regular use keeps its cell.
+        std::int64_t const now = now_milliseconds(cell_);
+        std::int64_t const pause = now - std::exchange(now_->idle_since, now);
+        now_->hibernates_at =
+            pause > 1'000 ? now + 5 : std::max(now_->hibernates_at, now + 5 + 2 * pause);
     }
     if (has_message(cell_)) {
         now_->took_message = true;
@@ -287,16 +292,28 @@ GrainActivation::Step GrainActivation::step_for_idleness()
         now_->reason = DeactivationReason::memory;
         return Step::sleep;
     }
-    std::int64_t const due = now_->idle_since + type_.idle_timeout_ms;
-    if (now_->idle.fired.load(std::memory_order_acquire)) {
-        if (now_milliseconds(cell_) >= due) {
-            now_->reason = DeactivationReason::idle;
-            return Step::sleep;
+    return wait_while_idle();
+}
+
+GrainActivation::Step GrainActivation::wait_while_idle()
+{
+    Timer& timer = now_->idle;
+    std::int64_t due = now_->idle_since + type_.idle_timeout_ms;
+    bool const has_rung = timer.fired.load(std::memory_order_acquire);
+    if (has_rung && now_milliseconds(cell_) >= due) {
+        now_->reason = DeactivationReason::idle;
+        return Step::sleep;
+    }
+    if (host_.is_crowded() && may_hibernate()) {
+        due = std::min(due, now_->hibernates_at);
+        if (has_rung && now_milliseconds(cell_) >= due) {
+            now_->hibernates_at = now_milliseconds(cell_) + 1; // should something come between
+            return Step::hibernate;
         }
-        now_->idle.fired.store(false, std::memory_order_relaxed);
-        arm(now_->idle, cell_, due);
-    } else if (now_->idle.cell == nullptr) {
-        arm(now_->idle, cell_, due);
+    }
+    if (has_rung || timer.cell == nullptr || due < timer.due) {
+        disarm(timer);
+        arm(timer, cell_, due);
     }
     return Step::go_on;
 }

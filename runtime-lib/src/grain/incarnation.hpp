@@ -17,6 +17,7 @@
 #include <janus/store.hpp>
 
 #include "grain/commit_queue.hpp"
+#include "grain/hibernation.hpp"
 #include "grain/stored_state.hpp"
 #include "message/effect_buffer.hpp"
 
@@ -71,6 +72,9 @@ struct GrainActivation::Incarnation final : Pooled, LiveState {
     bool took_message = false;
     std::uint32_t messages = 0;
     std::int64_t idle_since = 0;
+    std::int64_t hibernates_at = 0; // if it is still idle then, and the node crowded
+    // Until its first turn: who resumes it may hold the lock of the timer's wheel.
+    std::unique_ptr<Hibernation> resumed_from;
     Timer idle;
     Timer interval; // until the state is stored again
     bool interval_runs = false;

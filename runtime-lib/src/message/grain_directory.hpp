@@ -39,10 +39,10 @@ struct GrainNote {
     std::uint64_t from = 0; // set where it arrives
 };
 
-// As other nodes know a grain. The views last as long as the directory.
+// As other nodes know a grain.
 struct GrainName {
     std::string_view type; // as it is stored
-    std::string_view key;  // encoded
+    std::string key;       // encoded
 };
 
 class GrainDirectory {

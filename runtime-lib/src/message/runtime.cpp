@@ -138,6 +138,18 @@ Cell& Runtime::allocate_unused_cell()
     return cell;
 }
 
+// A sender that was interrupted between its look at the generation and its push must still find
+// the cell closed. Another actor would pass the message on, but perhaps behind the sender's next.
+void Runtime::release_cell_later(Cell& cell) noexcept
+{
+    std::int64_t const now = coarse_milliseconds();
+    LockGuard guard(cells_lock_);
+    for (; !retired_.empty() && retired_.front().second <= now; retired_.pop_front()) {
+        retired_.front().first->link = std::exchange(free_cells_, retired_.front().first);
+    }
+    retired_.emplace_back(&cell, now + 500);
+}
+
 void Runtime::release_cell(Cell& cell) noexcept
 {
     Worker* const worker = this_thread().worker;

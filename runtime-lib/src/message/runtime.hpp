@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <string>
@@ -50,6 +51,8 @@ public:
     // One that no actor of this node ever had, so that no stale reference leads to it.
     Cell& allocate_unused_cell();
     void release_cell(Cell& cell) noexcept;
+    // That of a grain, whose references stay good.
+    void release_cell_later(Cell& cell) noexcept;
     // Calls `visit` for each cell of this runtime, dead ones included.
     void for_each_cell(std::function<void(Cell&)> const& visit);
 
@@ -152,6 +155,7 @@ private:
 
     Lock cells_lock_;
     std::vector<Cell*> cells_;
+    std::deque<std::pair<Cell*, std::int64_t>> retired_; // and until when
     Runnable* free_cells_ = nullptr; // beyond those that the workers keep for themselves
 
     Lock waiting_senders_lock_;

@@ -19,7 +19,7 @@ ActorName PeerReferences::export_actor(Address actor)
     if (actor.is_grain() && grains != nullptr) {
         GrainName const grain = grains->name_of(actor.generation);
         name.type = String(grain.type);
-        name.key = Bytes(grain.key);
+        name.key = Bytes(std::string_view(grain.key));
     } else if (!actor.is_grain()) {
         name.number = actor.number;
         name.generation = actor.generation;

@@ -15,6 +15,7 @@
 #include "node/node.hpp"
 #include "program/command_line.hpp"
 #include "program/simulate.hpp"
+#include "store/sqlite/sqlite_connection.hpp"
 #include "values/exception_text.hpp"
 #include "values/place_text.hpp"
 
@@ -86,6 +87,7 @@ int run_main(int argc, char const* const* argv, std::string_view name,
     if (simulation.on) {
         return simulate(simulation, options, {main_job(run)});
     }
+    skip_sqlite_statistics();
     std::int64_t code = 0;
     try {
         ActorSystem system(options);

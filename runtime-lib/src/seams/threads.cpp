@@ -27,7 +27,33 @@ void futex_wake(std::atomic<std::uint32_t>& word, int count)
     ::syscall(SYS_futex, &word, FUTEX_WAKE_PRIVATE, count, nullptr, nullptr, 0);
 }
 
+constinit thread_local WakeBatch* wake_batch = nullptr;
+
 } // namespace
+
+WakeBatch::WakeBatch() noexcept : outer_(std::exchange(wake_batch, this)) {}
+
+WakeBatch::~WakeBatch()
+{
+    flush();
+    wake_batch = outer_;
+}
+
+void WakeBatch::add(std::atomic<std::uint32_t>& word) noexcept
+{
+    if (word_ != &word) {
+        flush();
+    }
+    word_ = &word;
+    ++count_;
+}
+
+void WakeBatch::flush() noexcept
+{
+    if (count_ != 0) {
+        futex_wake(*word_, std::exchange(count_, 0));
+    }
+}
 
 void EventCount::sleep(std::uint32_t seen) noexcept
 {
@@ -45,7 +71,7 @@ void EventCount::sleep_for(std::uint32_t seen, std::int64_t microseconds) noexce
 void EventCount::wake_one() noexcept
 {
     epoch_.fetch_add(1, std::memory_order_seq_cst);
-    futex_wake(epoch_, 1);
+    wake_batch != nullptr ? wake_batch->add(epoch_) : futex_wake(epoch_, 1);
 }
 
 void EventCount::wake_all() noexcept

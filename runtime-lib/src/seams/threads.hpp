@@ -27,6 +27,25 @@ private:
     std::atomic<std::uint32_t> epoch_{0};
 };
 
+// While it lives, `wake_one` on this thread is put off: a system call for each of many events costs
+// more than handling them. The thread must not wait for those it wakes meanwhile.
+class WakeBatch {
+public:
+    WakeBatch() noexcept;
+    ~WakeBatch();
+    WakeBatch(WakeBatch const&) = delete;
+    WakeBatch& operator=(WakeBatch const&) = delete;
+
+    void add(std::atomic<std::uint32_t>& word) noexcept;
+
+private:
+    void flush() noexcept;
+
+    WakeBatch* const outer_;
+    std::atomic<std::uint32_t>* word_ = nullptr;
+    int count_ = 0;
+};
+
 // All other threads of the process see what this one wrote before, and this one sees what they
 // wrote. False where the system cannot do that.
 bool barrier_in_all_threads() noexcept;

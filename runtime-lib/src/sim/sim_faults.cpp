@@ -99,6 +99,8 @@ bool SimFaults::strikes(Site site) noexcept
     switch (site) {
     case Site::grain_sleeps:
         return kinds_.sleep && chance(2);
+    case Site::node_is_crowded:
+        return kinds_.sleep || kinds_.wake;
     case Site::commit_is_late:
         return kinds_.store && chance(2);
     case Site::outcome_unknown:

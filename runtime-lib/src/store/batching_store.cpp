@@ -66,7 +66,7 @@ void BatchingStore::release(StoreKey key)
     enqueue({.call = Call::release, .write = {std::move(key)}});
 }
 
-void BatchingStore::enqueue(Request request)
+void BatchingStore::enqueue(Request&& request)
 {
     {
         LockGuard const guard(lock_);
@@ -80,19 +80,30 @@ void BatchingStore::enqueue(Request request)
 
 bool BatchingStore::run_once()
 {
-    std::vector<Request> batch;
     {
         LockGuard const guard(lock_);
-        batch.reserve(std::min(queue_.size(), max_batch));
-        for (; !queue_.empty() && batch.size() < max_batch; queue_.pop_front()) {
-            batch.push_back(std::move(queue_.front()));
-        }
+        running_.swap(queue_);
     }
-    if (batch.empty()) {
+    if (running_.empty()) {
         return false;
     }
-    run(batch);
-    for (Request& request : batch) {
+    for (Requests left = running_; !left.empty();) {
+        Requests const batch = left.first(std::min(left.size(), max_batch));
+        left = left.subspan(batch.size());
+        run(batch);
+        report(batch);
+    }
+    running_.clear();
+    if (running_.capacity() > 4 * max_batch) {
+        running_.shrink_to_fit();
+    }
+    return true;
+}
+
+void BatchingStore::report(Requests requests) const
+{
+    WakeBatch const together;
+    for (Request& request : requests) {
         if (request.commit_result.status == StoreStatus::conflict) {
             request.commit_result.fault = {"store '" + name_ +
                                                "': somebody else has written a grain that is awake "
@@ -107,7 +118,6 @@ bool BatchingStore::run_once()
             request.listed(std::move(request.list_result));
         }
     }
-    return true;
 }
 
 void BatchingStore::fail(Requests requests, StoreFault const& fault, bool is_open)

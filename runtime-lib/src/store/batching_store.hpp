@@ -2,10 +2,10 @@
 // BatchingStore: a store whose one thread takes what has gathered meanwhile into one transaction,
 // so that many grains share one sync (group commit). An engine says how a batch is run.
 
-#include <deque>
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include <janus/store.hpp>
 
@@ -63,13 +63,15 @@ protected:
 private:
     static constexpr std::size_t max_batch = 256;
 
-    void enqueue(Request request);
+    void enqueue(Request&& request);
     bool run_once();
+    void report(Requests requests) const;
 
     std::string const name_;
     std::size_t const max_value_;
     Lock lock_;
-    std::deque<Request> queue_;
+    std::vector<Request> queue_;
+    std::vector<Request> running_; // they change places, and keep their memory
     std::optional<WorkThread> thread_;
     WorkThread* worker_ = nullptr; // the same; still good while it finishes what was asked
 };

@@ -28,6 +28,7 @@ public:
         if (detail::Cell* const cell = detail::this_thread().cell) {
             owner_ = detail::address_of(*cell);
             incarnation_ = detail::extras_of(*cell).incarnation;
+            cell->extras->awaits_token = true;
         }
     }
 

@@ -39,10 +39,12 @@ GrainRows::GrainRows(StoreFile& file)
               " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"),
       update_plain_(
           file.connection(),
-          "UPDATE grains SET etag = etag + 1, write_id = ?5, revision = ?6, stored_at = ?7,"
+          "UPDATE OR FAIL grains SET etag = etag + 1, write_id = ?5, revision = ?6, stored_at = ?7,"
           " bytes = ?8, checksum = ?9 WHERE type = ?1 AND key = ?2 AND owner = ?4"
-          " AND etag = ?11 AND epoch = ?3 AND next_reminder = ?10 AND NOT EXISTS"
-          " (SELECT 1 FROM pieces WHERE type = ?1 AND key = ?2)"),
+          " AND etag = ?11 AND epoch = ?3 AND next_reminder = ?10 AND bytes > x''"),
+      copy_to_piece_(file.connection(), "INSERT INTO pieces SELECT type, key, 0, bytes FROM grains"
+                                        " WHERE type = ?1 AND key = ?2 AND bytes > x''"),
+      empty_row_(file.connection(), "UPDATE grains SET bytes = x'' WHERE type = ?1 AND key = ?2"),
       claimant_(file.connection(), "SELECT owner FROM claims WHERE type = ?1 AND key = ?2"),
       claim_(file.connection(), "REPLACE INTO claims (type, key, owner) VALUES (?1, ?2, ?3)"),
       release_(file.connection(), "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3"),
@@ -128,6 +130,9 @@ CommitResult GrainRows::write(StoreWrite const& write)
     if (written && !first && !write.appends) {
         run(bind_key(drop_pieces_, write.key));
     }
+    if (written && write.appends && run(bind_key(copy_to_piece_, write.key))) {
+        run(bind_key(empty_row_, write.key));
+    }
     if (written && is_piece) {
         run(bind_key(add_piece_, write.key)
                 .bind(3, write.expect_etag + 1)
@@ -202,8 +207,8 @@ bool GrainRows::run(SqliteStatement& statement)
 void GrainRows::reset() noexcept
 {
     for (SqliteStatement* const statement :
-         {&select_, &take_over_, &insert_, &update_, &update_plain_, &claimant_, &claim_, &release_,
-          &pieces_, &add_piece_, &drop_pieces_, &list_, &due_}) {
+         {&select_, &take_over_, &insert_, &update_, &update_plain_, &copy_to_piece_, &empty_row_,
+          &claimant_, &claim_, &release_, &pieces_, &add_piece_, &drop_pieces_, &list_, &due_}) {
         statement->reset();
     }
 }

@@ -2,7 +2,7 @@
 // GrainRows: what the store does with one grain, within the transaction of its caller. A grain that
 // was stored has a row, which names its owner; one that was not has a claim while it is awake.
 // Claims have a small table of their own: a lookup leaves the large one as it is. The bytes of a
-// state are those in its row and then its pieces: SQLite writes a row anew whenever a column
+// state are either in its row or in its pieces: SQLite writes a row anew whenever a column
 // changes, so a large value and what is appended to it lie apart.
 
 #include <cstdint>
@@ -48,6 +48,8 @@ private:
     SqliteStatement insert_;
     SqliteStatement update_;
     SqliteStatement update_plain_; // of a row without pieces whose next reminder stays
+    SqliteStatement copy_to_piece_;
+    SqliteStatement empty_row_;
     SqliteStatement claimant_;
     SqliteStatement claim_;
     SqliteStatement release_;

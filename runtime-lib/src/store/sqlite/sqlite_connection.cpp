@@ -4,6 +4,8 @@
 #include <memory>
 
 #include <sqlite3.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "seams/threads.hpp"
 
@@ -29,7 +31,23 @@ SqliteError error_of(sqlite3* handle, int extended_code)
     throw error_of(handle, code);
 }
 
+// One call in place of a page fault for each 4 KiB.
+void reserve_populated(std::string& bytes, std::size_t size)
+{
+    if (size > bytes.capacity() && size > std::size_t{1} << 20) {
+        bytes.reserve(size);
+        void* first = bytes.data();
+        std::align(static_cast<std::size_t>(::getpagesize()), 1, first, size);
+        ::madvise(first, size, MADV_POPULATE_WRITE);
+    }
+}
+
 } // namespace
+
+void skip_sqlite_statistics()
+{
+    sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+}
 
 SqliteConnection::SqliteConnection(std::string const& path)
 {
@@ -106,6 +124,7 @@ void SqliteConnection::read_blob(char const* table, char const* column, std::int
     std::unique_ptr<sqlite3_blob, int (*)(sqlite3_blob*)> const opened(blob, &sqlite3_blob_close);
     if (code == SQLITE_OK) {
         int const size = sqlite3_blob_bytes(blob);
+        reserve_populated(to, to.size() + static_cast<std::size_t>(size));
         to.resize(to.size() + static_cast<std::size_t>(size));
         code = sqlite3_blob_read(blob, to.data() + to.size() - size, size, 0);
     }
@@ -187,7 +206,6 @@ bool SqliteStatement::is_null(int column) const
 void SqliteStatement::reset() noexcept
 {
     sqlite3_reset(statement_);
-    sqlite3_clear_bindings(statement_);
 }
 
 void SqliteStatement::check(int code) const

@@ -28,6 +28,9 @@ private:
     int system_error_;
 };
 
+// They take a lock for each allocation. For the whole process, before it has threads.
+void skip_sqlite_statistics();
+
 class SqliteConnection {
 public:
     // Creates the file if it is absent.
@@ -61,7 +64,7 @@ public:
     SqliteStatement(SqliteStatement const&) = delete;
     SqliteStatement& operator=(SqliteStatement const&) = delete;
 
-    // The bytes stay in place until `reset`.
+    // The bytes stay in place until `reset`. After that every parameter is bound anew.
     SqliteStatement& bind(int index, std::string_view text);
     SqliteStatement& bind_blob(int index, std::string_view bytes);
     SqliteStatement& bind_null(int index);

@@ -18,6 +18,7 @@ public:
         wait,             // until it is woken
         wait_for_message, // or that
         failed,
+        hibernate,
         sleep
     };
     enum class Wait : std::uint8_t {
@@ -31,6 +32,8 @@ public:
     // Asleep, and nothing here is worth keeping: true if the cell was given back and this object is
     // gone. Neither may be touched then.
     virtual bool let_go() = 0;
+    // The same after `hibernate`, though it stays awake.
+    virtual bool hibernate() = 0;
     // The actor is about to wait. Starts and awaits commits, and lets held effects out.
     virtual Step before_wait(Wait wait) = 0;
     // What earlier turns have changed is not stored yet; the actor is woken when it is.

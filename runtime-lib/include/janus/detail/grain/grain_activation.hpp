@@ -48,6 +48,7 @@ class StateParts;
 enum class Moment : std::uint8_t;
 class GrainActivation;
 struct GrainLoad;
+struct Hibernation;
 
 // The runtime's description of a grain class.
 struct GrainType {
@@ -65,12 +66,13 @@ struct GrainType {
     std::span<std::string_view const> capabilities; // that its node must offer
     bool can_move;                                  // all that it must keep is in its row
     bool has_transient;                             // fields that begin anew when it wakes
+    bool hibernates; // between messages its object is all that it has
 };
 
 // The body of an activation, as the activation sees it.
 class Grain : public Body {
 public:
-    Grain(Cell& cell, GrainActivation& activation);
+    explicit Grain(GrainActivation& activation);
     ~Grain() override;
     Grain(Grain const&) = delete;
     Grain& operator=(Grain const&) = delete;
@@ -87,10 +89,14 @@ public:
     // none.
     virtual std::uint32_t migrate(std::uint32_t revision, OldState const& old) = 0;
 
-    GrainActivation& activation() { return activation_; }
+    GrainActivation& activation() { return *activation_; }
+    // Null while it hibernates.
+    void belong_to(GrainActivation* activation);
 
 private:
-    GrainActivation& activation_;
+    virtual void open_mailbox(Cell& cell) = 0;
+
+    GrainActivation* activation_;
 };
 
 class GrainActivation final : public Pooled, public Activation {
@@ -101,9 +107,13 @@ public:
     GrainActivation(GrainActivation const&) = delete;
     GrainActivation& operator=(GrainActivation const&) = delete;
 
+    // Before its first turn.
+    void resume(std::unique_ptr<Hibernation> kept);
+
     // -- for the turn, see Activation
     Step wake_up() override;
     bool let_go() override;
+    bool hibernate() override;
     Step before_wait(Wait wait) override;
     bool begin_interleaved() noexcept override;
     void end_interleaved(bool untouched) noexcept override;
@@ -198,6 +208,8 @@ private:
     void snooze();
     void start_commit(Moment moment);
     Step step_for_idleness();
+    Step wait_while_idle();
+    bool may_hibernate() const;
 
     GrainHost& host_;
     GrainType const& type_;

@@ -57,7 +57,7 @@ template <class T> class GrainBody final : public Grain {
 
 public:
     GrainBody(Cell& cell, GrainActivation& activation, Key key)
-        : Grain(cell, activation), inbox_(cell), key_(std::move(key))
+        : Grain(activation), inbox_(cell), key_(std::move(key))
     {}
 
     std::string_view name() const noexcept override { return actor_traits<T>::name; }
@@ -136,6 +136,12 @@ public:
     }
 
 private:
+    void open_mailbox(Cell& cell) override
+    {
+        std::destroy_at(&inbox_);
+        std::construct_at(&inbox_, cell);
+    }
+
     // A hook that waits, or one that does not.
     template <class F> static Task<> ended(F hook)
     {
@@ -296,6 +302,11 @@ template <class T> constexpr std::span<std::string_view const> capabilities_of()
 template <class T>
 concept HasTransient = actor_traits<T>::has_transient;
 
+// Its `run` keeps nothing from one message to the next, and so may begin anew.
+template <class T>
+concept Hibernates = actor_traits<T>::hibernates &&
+    (persist_of<T>() == Persist::turn || persist_of<T>() == Persist::never);
+
 template <class T> constexpr bool can_move()
 {
     if constexpr (requires { typename SessionFields<T>; }) {
@@ -312,7 +323,7 @@ inline constexpr GrainType grain_type_of{
     actor_traits<T>::name,    revision_of<T>(), idle_timeout_of<T>(), persist_of<T>(),
     persist_interval_of<T>(), unknown_of<T>(),  older_names_of<T>(),  &make_grain_body<T>,
     &key_text_of<T>,          &actor_kind<T>,   capabilities_of<T>(), can_move<T>(),
-    HasTransient<T>};
+    HasTransient<T>,          Hibernates<T>};
 
 // Says before `main` that the program has this type of grain. If one is durable, the store is
 // opened at the start.

@@ -1,0 +1,84 @@
+#include "grain/hibernation.hpp"
+
+#include "actor/extras.hpp"
+#include "actor/lifecycle.hpp"
+#include "grain/grain_host.hpp"
+#include "grain/incarnation.hpp"
+#include "message/runtime.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Any signal resumes it, and it then sees for itself how long it was idle.
+void end_of_idle_time(WheelEntry& timer) noexcept
+{
+    auto const& self = static_cast<Hibernation const&>(timer);
+    if (self.wheel != nullptr) {
+        post_call(present_address({self.cell, self.generation}), make_call([](Cell&) {}));
+    }
+}
+
+// Nothing refers to this very cell.
+bool is_unattached(Extras const& extras)
+{
+    return extras.monitors.empty() && extras.watching.empty() && extras.links.empty() &&
+           extras.postponed.empty() && extras.called_back.empty() && extras.timers.are_over() &&
+           extras.full_target.cell == nullptr && !extras.traps_exits && !extras.awaits_token &&
+           !extras.stop_requested && !extras.patience && !extras.crashes && !extras.loose_tasks &&
+           !extras.strand && extras.rounds == 0;
+}
+
+} // namespace
+
+bool GrainActivation::may_hibernate() const
+{
+    return type_.hibernates && !route_ && !alarm_ && !commits_ && until_asleep_.empty() &&
+           !loading_.load(std::memory_order_acquire) && !now_->reminders_changed &&
+           now_->unknown.is_empty() && cell_.waiter->ready == nullptr &&
+           moment_in_receive() == Moment::at_rest && is_unattached(*cell_.extras);
+}
+
+bool GrainActivation::hibernate()
+{
+    auto kept = std::make_unique<Hibernation>();
+    kept->generation = address_of(cell_).generation;
+    kept->action = &end_of_idle_time;
+    arm(*kept, cell_, now_->idle_since + type_.idle_timeout_ms);
+    return host_.let_go(cell_, [&] {
+        current().effects = nullptr;
+        destroy_frames(cell_);
+        kept->grain.reset(static_cast<Grain*>(std::exchange(cell_.body, nullptr)));
+        kept->grain->belong_to(nullptr);
+        kept->stored = std::move(now_->stored);
+        kept->etag = now_->etag;
+        kept->epoch = now_->epoch;
+        kept->stored_at = now_->stored_at;
+        kept->idle_since = now_->idle_since;
+        return std::move(kept);
+    });
+}
+
+void GrainActivation::resume(std::unique_ptr<Hibernation> kept)
+{
+    now_ = std::make_unique<Incarnation>();
+    now_->stored = std::move(kept->stored);
+    now_->etag = kept->etag;
+    now_->epoch = kept->epoch;
+    now_->stored_at = kept->stored_at;
+    now_->idle_since = kept->idle_since;
+    // The message that it is resumed for has yet to arrive.
+    now_->hibernates_at = now_milliseconds(cell_) + 1'000;
+    now_->untouched = true;
+    now_->sleep_wanted = host_.is_stopping();
+    kept->grain->belong_to(this);
+    cell_.body = kept->grain.release();
+    now_->resumed_from = std::move(kept);
+    // As after a turn, so that the first message too passes `before_wait`.
+    cell_.next = cell_.root = cell_.body->run().release();
+    static constinit Waiter first{nullptr, true};
+    cell_.waiter = &first;
+    cell_.phase.store(Phase::running, std::memory_order_relaxed);
+}
+
+} // namespace janus::detail

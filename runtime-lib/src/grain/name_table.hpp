@@ -1,0 +1,91 @@
+#pragma once
+// NameTable: one shard of the grains that a node has ever been asked for, by type and key and by
+// the generation that references carry. Of those that sleep it keeps some; the others go to the
+// archive. Only under its lock.
+
+#include <boost/unordered/unordered_flat_set.hpp>
+
+#include <janus/detail/grain/grain_activation.hpp>
+
+#include "grain/hibernation.hpp"
+#include "store/name_archive.hpp"
+
+namespace janus::detail {
+
+struct NameRecord : Pooled {
+    GrainType const* type;
+    std::string key;
+    std::uint32_t generation; // of all its cells
+    std::uint32_t number = 0; // the Pid's
+    // Neither: it sleeps.
+    std::unique_ptr<GrainActivation> activation = {};
+    std::unique_ptr<Hibernation> hibernation = {};
+};
+
+class NameTable {
+public:
+    static constexpr std::uint32_t shards = 64;
+    static constexpr std::size_t most_asleep = 256;
+
+    static std::uint32_t shard_of(GrainType const& type, std::string_view key) noexcept;
+    static std::uint32_t shard_of(std::uint32_t generation) noexcept
+    {
+        return generation / range % shards;
+    }
+
+    NameTable(NameArchive& archive, std::uint32_t shard)
+        : archive_(archive), next_generation_(shard * range | grain_generation)
+    {}
+    ~NameTable();
+    NameTable(NameTable const&) = delete;
+    NameTable& operator=(NameTable const&) = delete;
+
+    // A new one if there is none. Panics if the generations are used up.
+    NameRecord& find(GrainType const& type, std::string key);
+    NameRecord& find(std::uint32_t generation);
+    void woke_up(NameRecord& name) { asleep_.erase(&name); }
+    // Records of other grains that sleep may be gone afterwards.
+    void fell_asleep(NameRecord& name);
+    // Those in memory, in an order that is the same in every run.
+    auto const& records() const { return by_generation_; }
+
+    Lock lock;
+
+private:
+    // Each shard has a range of generations, so that it writes few pages of the archive.
+    static constexpr std::uint32_t range = grain_generation / shards;
+
+    using Identity = std::pair<std::string_view, std::string_view>;
+    // Both are the hash and the equality of a set of records.
+    struct ByIdentity {
+        using is_transparent = void;
+        static Identity of(Identity identity) { return identity; }
+        static Identity of(NameRecord const* name) { return {name->type->name, name->key}; }
+        std::size_t operator()(auto one) const
+        {
+            std::hash<std::string_view> const hash;
+            return hash(of(one).second) * 31 + hash(of(one).first);
+        }
+        bool operator()(auto one, auto other) const { return of(one) == of(other); }
+    };
+    struct ByGeneration {
+        using is_transparent = void;
+        static std::uint32_t of(std::uint32_t generation) { return generation; }
+        static std::uint32_t of(NameRecord const* name) { return name->generation; }
+        std::size_t operator()(auto one) const { return of(one); }
+        bool operator()(auto one, auto other) const { return of(one) == of(other); }
+    };
+
+    NameRecord& add(GrainType const& type, NameArchive::Entry entry);
+    void archive_sleepers();
+
+    NameArchive& archive_;
+    std::uint32_t next_generation_;
+    std::vector<GrainType const*> archived_types_;
+    std::size_t limit_ = most_asleep; // more while the archive has no room
+    boost::unordered_flat_set<NameRecord*, ByGeneration, ByGeneration> by_generation_; // owns them
+    boost::unordered_flat_set<NameRecord*, ByIdentity, ByIdentity> by_identity_;
+    boost::unordered_flat_set<NameRecord*, ByGeneration, ByGeneration> asleep_;
+};
+
+} // namespace janus::detail
