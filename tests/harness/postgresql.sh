@@ -4,6 +4,7 @@
 #   start            makes it if it is new, and waits until it answers
 #   kill             SIGKILL for all its processes
 #   copy OTHER       makes OTHER a server that has what this one has now
+#   standby OTHER    the same, and it follows this one once it is started
 #   sql STATEMENT
 set -euo pipefail
 
@@ -40,5 +41,8 @@ kill)
     rm -f "$folder/data/postmaster.pid" "$folder"/.s.PGSQL.*
     ;;
 copy) as_user "$3" "$bin/pg_basebackup" --no-sync -c fast -h "$folder" -U janus -D "$3/data" ;;
+standby)
+    as_user "$3" "$bin/pg_basebackup" --no-sync -c fast -R -h "$folder" -U janus -D "$3/data"
+    ;;
 sql) "$bin/psql" -XqAt -h "$folder" -U janus postgres -c "$3" ;;
 esac

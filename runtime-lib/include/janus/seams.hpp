@@ -47,6 +47,7 @@ public:
     enum class Site : std::uint8_t {
         grain_sleeps,    // though it is not long idle
         node_is_crowded, // so that an idle grain hibernates
+        mailbox_is_long, // so that it moves with its grain
         commit_is_late,  // a write or a read of the store takes a while
         outcome_unknown, // the store does not say whether it has written
         commit_refused,
@@ -56,7 +57,8 @@ public:
         bug_serves_alone,
         bug_answers_without_lease,
         bug_takes_from_living,
-        bug_leaves_early
+        bug_leaves_early,
+        bug_writes_nothing_back
     };
 
     virtual ~Faults() = default;

@@ -74,6 +74,10 @@ struct StoreWrite {
     bool appends = false;       // to the bytes of a row that has state; it costs only what it adds
     std::uint64_t checksum = 0; // of all bytes of the row afterwards; 0 is none
     std::string bytes = {};
+    // After a failover: whoever owns the row, if its etag is no higher than expected, and its
+    // epoch, unless it was never written, no higher than this one. Only where the engine has
+    // timelines.
+    bool restores = false;
 };
 
 struct CommitResult {
@@ -163,6 +167,8 @@ public:
     virtual std::uint64_t owner() const = 0;
     // From now on it has another number, and the former one counts as ended.
     virtual void renew_owner() = 0;
+    // Calls fail while the server is on another timeline, see TableResult.
+    virtual void stay_on(std::uint64_t /* timeline */) {}
     // With a connection of its own, which no commit holds up. Throws StoreError.
     virtual std::unique_ptr<detail::MemberTable> open_members() = 0;
 };

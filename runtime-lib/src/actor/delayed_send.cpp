@@ -146,11 +146,6 @@ DelayedSend* send_later(Duration time, Address to, Envelope* envelope)
     return sending;
 }
 
-void SuspendedTimer::Drop::operator()(Envelope* dropped) const noexcept
-{
-    drop_silently(dropped, AskError{AskError::Cancelled{}});
-}
-
 void resume_timer(Address actor, SuspendedTimer timer)
 {
     auto resume = make_call([timer = std::move(timer)](Cell& cell) mutable {

@@ -11,14 +11,13 @@
 
 #include <janus/detail/message/address.hpp>
 
+#include "message/owned_envelope.hpp"
+
 namespace janus::detail {
 
 // A delayed message that is on no wheel.
 struct SuspendedTimer {
-    struct Drop {
-        void operator()(Envelope* envelope) const noexcept;
-    };
-    std::unique_ptr<Envelope, Drop> envelope;
+    OwnedEnvelope envelope;
     std::int64_t due = 0;
 };
 

@@ -15,6 +15,7 @@
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "store/faulty_store.hpp"
+#include "store/recovering_store.hpp"
 
 namespace janus::detail {
 
@@ -108,6 +109,13 @@ void GrainHost::tell(Address grain, GrainNote note)
     post_call(grain, take_note(std::move(note)));
 }
 
+void GrainHost::inherit(Address grain, OwnedEnvelope message)
+{
+    post_call(grain, make_call([message = std::move(message)](Cell& cell) mutable {
+                  activation_of(cell).route()->inherit(std::move(message));
+              }));
+}
+
 Address GrainHost::find(GrainType const& type, std::string key)
 {
     NameTable& shard = shards_[NameTable::shard_of(type, key)];
@@ -195,6 +203,9 @@ Store& GrainHost::store()
     if (!store_) {
         store_ =
             stores_ != nullptr ? stores_->open(where_, program_) : open_store(where_, program_);
+        if (routes != nullptr) {
+            store_.reset(recovering_ = new RecoveringStore(std::move(store_)));
+        }
         if (Faults* const faults = runtime_.faults()) {
             store_ = make_faulty(std::move(store_), *faults);
         }
@@ -204,6 +215,12 @@ Store& GrainHost::store()
         }
     }
     return *store_;
+}
+
+RecoveringStore& GrainHost::shared_store()
+{
+    store();
+    return *recovering_;
 }
 
 void GrainHost::report_once(LogLevel level, std::string line)

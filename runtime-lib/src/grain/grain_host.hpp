@@ -24,6 +24,8 @@
 
 namespace janus::detail {
 
+class RecoveringStore;
+
 class GrainHost final : public GrainDirectory {
 public:
     // `where` and `program` as in `open_store`; the store is opened when it is first needed. Null
@@ -39,6 +41,7 @@ public:
     Address find(std::string_view type, std::string key, Protocols const& protocols) override;
     GrainName name_of(std::uint32_t generation) override;
     void tell(Address grain, GrainNote note) override;
+    void inherit(Address grain, OwnedEnvelope message) override;
     // Each cell looks again where its grain lives.
     void wake_all();
     // Takes a grain's cell back, in its turn: false if somebody has just sent it something. If it
@@ -48,6 +51,8 @@ public:
     bool is_crowded() noexcept;
     // Throws StoreError.
     Store& store();
+    // The same, in a cluster.
+    RecoveringStore& shared_store();
     // Gives up what `Store::load` gave, if the store is open.
     void release(StoreKey key);
     StoreTrouble& store_trouble() noexcept { return store_trouble_; }
@@ -92,6 +97,7 @@ private:
     std::set<std::string> reported_;
     Lock store_lock_;
     std::unique_ptr<Store> store_;
+    RecoveringStore* recovering_ = nullptr; // a part of it
     StoreTrouble store_trouble_;
 };
 

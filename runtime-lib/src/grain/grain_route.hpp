@@ -46,6 +46,7 @@ public:
 
     // -- at any time
     virtual void take(GrainNote const& note) = 0;
+    virtual void inherit(OwnedEnvelope message) = 0;
     // Its incarnation has; without one, it was killed.
     virtual void ended(ExitReason const& reason) = 0;
 };

@@ -10,15 +10,23 @@ void Heartbeats::observe(std::vector<Heartbeat> all, std::int64_t now, bool afte
         auto const known = before.find(one.node);
         bool const is_known = known != before.end() && !after_gap;
         bool const is_still = is_known && known->second.last.counter == one.counter;
+        NodeReport const report = is_known && known->second.last.report == one.report
+                                      ? known->second.report
+                                      : NodeReport::read(one.report);
         Watched& watched = all_[one.node];
         watched = {std::move(one), is_still ? known->second.still_since : now,
-                   is_known && !is_still};
+                   is_known && !is_still, report};
     }
 }
 
 std::uint64_t Heartbeats::counter_of(NodeId node) const
 {
     return all_.contains(node) ? all_.at(node).last.counter : 0;
+}
+
+std::uint64_t Heartbeats::timeline_of(NodeId node) const
+{
+    return all_.contains(node) ? all_.at(node).report.timeline : 0;
 }
 
 bool Heartbeats::has_ended(NodeId node) const
@@ -62,7 +70,7 @@ std::map<NodeId, std::int64_t> Heartbeats::loads() const
 {
     std::map<NodeId, std::int64_t> found;
     for (auto const& [node, watched] : all_) {
-        found[node] = NodeReport::read(watched.last.report).load();
+        found[node] = watched.report.load();
     }
     return found;
 }

@@ -15,6 +15,8 @@ public:
     void observe(std::vector<Heartbeat> all, std::int64_t now, bool after_gap);
 
     std::uint64_t counter_of(NodeId node) const;
+    // See NodeReport; 0 if it has said nothing.
+    std::uint64_t timeline_of(NodeId node) const;
     bool has_ended(NodeId node) const;
     // Its counter has just been seen to rise.
     bool is_beating(NodeId node) const;
@@ -29,6 +31,7 @@ private:
         Heartbeat last;
         std::int64_t still_since = 0;
         bool has_risen = false;
+        NodeReport report;
     };
 
     std::map<NodeId, Watched> all_;

@@ -8,8 +8,8 @@ constexpr std::int64_t beat_period = 1'000;
 
 } // namespace
 
-Membership::Membership(Settings settings, Store& store, Peers& peers, Clock& clock, Lease& lease,
-                       Listener& listener)
+Membership::Membership(Settings settings, RecoveringStore& store, Peers& peers, Clock& clock,
+                       Lease& lease, Listener& listener)
     : settings_(std::move(settings)), store_(store), peers_(peers), clock_(clock), lease_(lease),
       listener_(listener), table_(store.open_members())
 {}
@@ -30,7 +30,10 @@ void Membership::begin_as_new_member()
     if (self_ != 0) {
         store_.renew_owner();
     }
-    former_self_ = std::exchange(self_, store_.owner());
+    former_selves_.push_back(std::exchange(self_, store_.owner()));
+    if (former_selves_.size() > 8) {
+        former_selves_.erase(former_selves_.begin());
+    }
     lease_.pass_to(self_);
     listed_ = Probes::never;
     probes_.reset(new Probes(*this, peers_, clock_, self_));
@@ -110,7 +113,7 @@ void Membership::exchange()
     }
     TableRequest request{.beats = self_, .version = version_};
     bool const is_behind = stored_.view != roster_.view;
-    if (!is_behind && contact_ != Probes::never) {
+    if (!is_behind && contact_ != Probes::never && recovered_ == timeline_) {
         propose(request);
     }
     if (request.document.empty() && !is_due && !is_behind) {
@@ -118,6 +121,7 @@ void Membership::exchange()
     }
     NodeReport report = listener_.report();
     report.unreachable = probes_->missing();
+    report.timeline = recovered_;
     request.report = report.bytes();
     request.forgotten = heartbeats_.obsolete(stored_);
     is_exchanging_ = true;
@@ -137,7 +141,8 @@ void Membership::exchange()
 // `view` is what this node knew when it asked.
 void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t view)
 {
-    std::optional<Roster> found = Roster::read(result.document);
+    std::optional<Roster> found =
+        result.document == document_ ? stored_ : Roster::read(result.document);
     if (!found) {
         listener_.cannot_join("its table of members is damaged, or was written by a newer Janus\n"
                               "Build the program with the Janus of the other nodes.");
@@ -156,17 +161,16 @@ void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t 
     std::uint64_t const counter = heartbeats_.counter_of(self_);
     heartbeats_.observe(std::move(result.heartbeats), now(), sent - contact_ > 3 * beat_period);
     bool const has_forgotten =
-        result.version < version_ || found->view < view ||
-        (found->is_active(self_) && heartbeats_.counter_of(self_) <= counter);
+        result.version < version_ || (result.timeline != timeline_ && !found->follows(roster_)) ||
+        found->view < view || (found->is_active(self_) && heartbeats_.counter_of(self_) <= counter);
     version_ = result.version;
     stored_ = *found;
+    document_ = std::move(result.document);
     contact_ = sent;
+    follow_timeline(result.timeline);
     if (has_forgotten) {
-        peers_.runtime().metrics.count("store_rollbacks_total");
-        say(LogLevel::error, "the store has lost its last writes; this node drops its grains and "
-                             "joins again. Fail over only to a synchronous standby");
         roster_ = stored_;
-        return begin_as_new_member();
+        return rejoin_after_loss();
     }
     if (result.was_replaced) {
         probes_->retracted(stored_);

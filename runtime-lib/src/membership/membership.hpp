@@ -4,11 +4,10 @@
 // leaving), it proposes another by compare-and-swap. Declared dead, it joins again as a new member.
 // On the network's thread, so that busy workers do not look like death.
 
-#include <janus/store.hpp>
-
 #include "membership/heartbeats.hpp"
 #include "membership/lease.hpp"
 #include "membership/probes.hpp"
+#include "store/recovering_store.hpp"
 
 namespace janus::detail {
 
@@ -34,7 +33,7 @@ public:
     };
 
     // All outlive it. Any thread; throws StoreError.
-    Membership(Settings settings, Store& store, Peers& peers, Clock& clock, Lease& lease,
+    Membership(Settings settings, RecoveringStore& store, Peers& peers, Clock& clock, Lease& lease,
                Listener& listener);
 
     void start();
@@ -58,6 +57,11 @@ private:
     void exchanged(TableResult result, std::int64_t sent, std::uint64_t view);
     void say(LogLevel level, std::string line);
 
+    // -- failover.cpp
+    void follow_timeline(std::uint64_t timeline);
+    void recovered(std::uint64_t timeline, RecoveringStore::Recovery const& recovery);
+    void rejoin_after_loss();
+
     // -- proposals.cpp
     void propose(TableRequest& request);
     void take_own_step(Roster& next);
@@ -68,18 +72,24 @@ private:
     void finish_joining(Roster& next);
 
     Settings const settings_;
-    Store& store_;
+    RecoveringStore& store_;
     Peers& peers_;
     Clock& clock_;
     Lease& lease_;
     Listener& listener_;
 
     NodeId self_ = 0;
-    NodeId former_self_ = 0;
+    std::vector<NodeId> former_selves_; // a failover may bring several back
     std::unique_ptr<Probes> probes_;
-    Roster roster_; // the newest that it has heard of
-    Roster stored_; // as the table last showed it
+    Roster roster_;        // the newest that it has heard of
+    Roster stored_;        // as the table last showed it
+    std::string document_; // the same
     std::uint64_t version_ = 0;
+    std::uint64_t timeline_ = 0;  // likewise
+    std::uint64_t recovered_ = 0; // the timeline that has all writes of this node
+    bool is_recovering_ = false;
+    std::int64_t unlisted_until_ = Probes::never; // members that a failover forgot may write back
+    std::int64_t aged_ = 0;                       // when the store's recent writes were
     Heartbeats heartbeats_;
 
     bool is_draining_ = false;

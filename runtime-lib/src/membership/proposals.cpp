@@ -46,7 +46,8 @@ void Membership::remove_the_dead(Roster& next, TableRequest& request) const
         }
         bool const had_our_socket =
             !member.socket.is_empty() && member.socket == settings_.self.socket;
-        if (had_our_socket || member.id == former_self_ || heartbeats_.has_ended(member.id)) {
+        if (had_our_socket || std::ranges::count(former_selves_, member.id) != 0 ||
+            heartbeats_.has_ended(member.id)) {
             next.remove(member.id, Member::dead, "proof", wall_time());
         } else if (request.silent == 0 && heartbeats_.is_silent(member, next.settings.patience)) {
             request.silent = member.id;

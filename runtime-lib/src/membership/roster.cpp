@@ -84,6 +84,14 @@ std::size_t Roster::count(Member::Status status) const
     return static_cast<std::size_t>(std::ranges::count(members, status, &Member::status));
 }
 
+bool Roster::follows(Roster const& earlier) const
+{
+    return std::ranges::all_of(earlier.members, [this](Member const& member) {
+        Member const* const now = find(member.id);
+        return now != nullptr ? now->status >= member.status : !member.is_live();
+    });
+}
+
 void Roster::remove(NodeId id, Member::Status status, String reason, std::int64_t now)
 {
     ++view;

@@ -93,6 +93,9 @@ struct Roster {
     bool is_active(NodeId id) const;
     std::size_t count(Member::Status status) const;
 
+    // No member is missing, or has gone back to an earlier status.
+    bool follows(Roster const& earlier) const;
+
     // Its votes go with it. Pointers to members are void afterwards.
     void remove(NodeId id, Member::Status status, String reason, std::int64_t now);
 
@@ -103,6 +106,7 @@ struct Roster {
 struct NodeReport {
     List<std::tuple<String, std::int64_t>> grains; // how many it hosts of each type
     List<NodeId> unreachable;
+    std::uint64_t timeline = 0; // of the store; it has all of this node's writes
 
     // Empty if it cannot be read.
     static NodeReport read(std::string_view bytes);
@@ -113,6 +117,7 @@ struct NodeReport {
     {
         archive& boost::serialization::make_nvp("grains", grains);
         archive& boost::serialization::make_nvp("unreachable", unreachable);
+        archive& boost::serialization::make_nvp("timeline", timeline);
     }
 };
 

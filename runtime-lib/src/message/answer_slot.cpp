@@ -12,6 +12,7 @@
 #include "message/actor_life.hpp"
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
+#include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
 
@@ -103,7 +104,8 @@ void abandon(AnswerSlot& slot) noexcept
 {
     slot.abandoned.store(true, std::memory_order_seq_cst);
     if (Cell* const handler = slot.handler.load(std::memory_order_seq_cst)) {
-        wake(*handler);
+        is_elsewhere({handler}) ? handler->runtime->nodes->request_abandoned(*handler)
+                                : wake(*handler);
     }
 }
 

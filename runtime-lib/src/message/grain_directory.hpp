@@ -9,6 +9,8 @@
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/protocols.hpp>
 
+#include "message/owned_envelope.hpp"
+
 namespace janus::detail {
 
 // What the cells of one grain on two nodes say to each other, see placement/route.hpp.
@@ -29,12 +31,18 @@ struct GrainNote {
         sleep,
         stop,
         kill,
-        move // to `node`
+        move, // to `node`
+        // Between a host and the next one, about a mailbox that takes too long to work off.
+        offer,
+        accept,
+        shipped, // behind its last message
+        arrived
     };
 
     std::uint8_t kind = 0;
     std::uint64_t ticket = 0;
     std::uint64_t node = 0;
+    std::uint64_t epoch = 0; // of an offer
     ExitReason reason = {};
     std::uint64_t from = 0; // set where it arrives
 };
@@ -55,6 +63,8 @@ public:
     virtual Address find(std::string_view type, std::string key, Protocols const& protocols) = 0;
     virtual GrainName name_of(std::uint32_t generation) = 0;
     virtual void tell(Address grain, GrainNote note) = 0;
+    // From the mailbox that the grain had on its former host.
+    virtual void inherit(Address grain, OwnedEnvelope message) = 0;
 
 protected:
     ~GrainDirectory() = default;

@@ -15,6 +15,8 @@ public:
     // For a message to an actor elsewhere. `is_strict`: it would be refused, not make its sender
     // wait.
     virtual bool has_room(Address actor, bool is_strict) noexcept = 0;
+    // One of those that went this way.
+    virtual void request_abandoned(Cell& peer) noexcept = 0;
 
 protected:
     ~NodeDirectory() = default;

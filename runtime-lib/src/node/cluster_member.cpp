@@ -70,9 +70,11 @@ Member ClusterMember::describe_self()
         offers = verified_offers(given.offers);
     }
     for (GrainType const* const type : program_grain_types()) {
-        // A simulated machine has everything.
+        // A simulated machine has everything, unless it says what.
         if (std::ranges::all_of(type->capabilities, [&](std::string_view capability) {
-                return tcp_ == nullptr || offers.contains(std::string(capability));
+                return tcp_ != nullptr
+                           ? offers.contains(std::string(capability))
+                           : given.offers.is_empty() || given.offers.contains(String(capability));
             })) {
             self.types.push({String(type->name), type->revision});
         }
@@ -83,7 +85,7 @@ Member ClusterMember::describe_self()
 void ClusterMember::start()
 {
     ClusterOptions const& given = options_.cluster;
-    Store& store = placement_.host.store();
+    RecoveringStore& store = placement_.host.shared_store();
     if (!given.admin.empty()) {
         admin_ = std::make_unique<AdminServer>(tcp_ ? *tcp_ : net_, given.admin, runtime_,
                                                [this] { return obstacle(); });
@@ -157,6 +159,11 @@ bool ClusterMember::has_room(Address actor, bool is_strict) noexcept
     return static_cast<Peer*>(actor.cell->body)->has_room(actor, is_strict);
 }
 
+void ClusterMember::request_abandoned(Cell& peer) noexcept
+{
+    post_to_peer(peer, [](Peer& way) { way.look_for_abandoned(); });
+}
+
 std::string ClusterMember::obstacle()
 {
     return is_ending_         ? "draining"
@@ -169,13 +176,16 @@ std::string ClusterMember::obstacle()
 // Peers hear of a member before routes do, which then send to it.
 void ClusterMember::roster_changed(Roster const& roster, NodeId self)
 {
-    if (peers_.self() != self) {
+    bool const begins_anew = peers_.self() != self;
+    if (begins_anew) {
         peers_.begin_as(self);
         placement_.host.wake_all();
     }
     auto const before = placement_.roster();
     for (Member const& member : before->members) {
-        if (member.is_live() && !roster.is_live(member.id) && member.id != self) {
+        // A newcomer that the store has forgotten may apply again under the same number.
+        bool const is_forgotten = begins_anew && roster.find(member.id) == nullptr;
+        if (member.is_live() && !roster.is_live(member.id) && member.id != self && !is_forgotten) {
             peers_.lost(member.id);
         }
     }

@@ -32,6 +32,8 @@ public:
     void disconnect();
 
     bool is_member() { return placement_.roster()->is_live(lease_.holder()); }
+    // Why it is not ready; empty if it is.
+    std::string obstacle();
     String name();
     void add_watcher(ActorRef<ClusterEvent> const& actor);
     Peers& peers() noexcept { return peers_; }
@@ -39,6 +41,7 @@ public:
 
     NodeId home_of(Address actor) noexcept override { return peers_.home_of(actor); }
     bool has_room(Address actor, bool is_strict) noexcept override;
+    void request_abandoned(Cell& peer) noexcept override;
 
 private:
     void roster_changed(Roster const& roster, NodeId self) override;
@@ -49,7 +52,6 @@ private:
     Member describe_self();
     void announce(Member const& member);
     void tell_watchers_of(Member const& member, bool was_active);
-    std::string obstacle();
 
     Options const& options_;
     Runtime& runtime_;

@@ -118,8 +118,11 @@ void Node::stop()
     bool const is_member = cluster_ && cluster_->is_member();
     if (is_member) {
         cluster_->begin_draining();
+        // Stopping the actors is a part of --drain.
+        std::int64_t const left =
+            options_.cluster.drain.millis() - options_.cluster.drain_delay.millis();
         wait_until([this] { return cluster_->has_drained(); },
-                   options_.cluster.drain.millis() - options_.cluster.drain_delay.millis());
+                   std::max(left - options_.shutdown.millis(), left / 2));
         if (!cluster_->has_drained()) {
             runtime_->log().write(
                 LogLevel::error,

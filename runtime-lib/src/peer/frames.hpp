@@ -30,7 +30,9 @@ enum class FrameKind : std::uint8_t {
     signal,
     note,
     mailbox,
-    types
+    types,
+    cancel,
+    piece // of the frames that are too large to be sent at once
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept
@@ -88,6 +90,8 @@ struct TypesFrame {
 };
 
 struct MessageHead {
+    static constexpr std::int64_t overdue = -1; // the delay of what its grain had in the mailbox
+
     ActorName to;
     String type;
     std::uint32_t revision = 0;
@@ -114,6 +118,18 @@ struct AnswerFrame {
     {
         archive& boost::serialization::make_nvp("call", call);
         archive& boost::serialization::make_nvp("content", content);
+    }
+};
+
+// Nobody waits for the answer any more. It still comes.
+struct CancelFrame {
+    static constexpr FrameKind kind = FrameKind::cancel;
+
+    std::uint64_t call = 0;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("call", call);
     }
 };
 
@@ -149,6 +165,7 @@ struct NoteFrame {
         archive& boost::serialization::make_nvp("kind", note.kind);
         archive& boost::serialization::make_nvp("ticket", note.ticket);
         archive& boost::serialization::make_nvp("node", note.node);
+        archive& boost::serialization::make_nvp("epoch", note.epoch);
         archive& boost::serialization::make_nvp("reason", note.reason);
     }
 };

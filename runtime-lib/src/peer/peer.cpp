@@ -59,10 +59,9 @@ bool Peer::has_work() noexcept
 {
     bool const has_room_again =
         std::ranges::any_of(full_here_, [](Full const& full) { return has_capacity(full.actor); });
-    return has_unread_ || session_.unwritten() != 0 ||
-           session_.unconfirmed() != unconfirmed_.load() || has_room_again ||
-           (waits_for_soon_ ? soon_.fired.load(std::memory_order_acquire)
-                            : session_.to_confirm() != 0 || !full_here_.empty()) ||
+    return has_unread_ || session_.unwritten() != 0 || bulk_.can_feed(session_) ||
+           unconfirmed() != unconfirmed_.load() || has_room_again ||
+           (waits_for_soon_ ? soon_.fired.load(std::memory_order_acquire) : has_chores()) ||
            (redial_after_ != 0 && redial_.fired.load(std::memory_order_acquire));
 }
 
@@ -79,16 +78,23 @@ Turn Peer::work()
         take_frames(turn_budget - 1);
     }
     report_room();
+    while (bulk_.can_feed(session_)) {
+        bulk_.feed(session_);
+        sent_ = {}; // it may have ended a message
+    }
     if (session_.unwritten() != 0 && !is_awaited_ &&
         pacing_.waits_for_more(cell(), session_.unwritten())) {
         return Turn::over;
     }
     bool const is_due = soon_.fired.exchange(false, std::memory_order_acq_rel);
+    if (is_due && std::exchange(has_abandoned_, false)) {
+        cancel_abandoned();
+    }
     is_due || session_.unwritten() != 0 || session_.to_confirm() >= large_write
         ? flush()
         : show_unconfirmed();
     waits_for_soon_ = waits_for_soon_ && !is_due;
-    if (!waits_for_soon_ && (session_.to_confirm() != 0 || !full_here_.empty())) {
+    if (!waits_for_soon_ && has_chores()) {
         waits_for_soon_ = true;
         disarm(soon_);
         arm(soon_, cell(), now_milliseconds(cell()) + 5);
@@ -109,8 +115,8 @@ Turn Peer::work()
 
 Peer::Open Peer::open() const noexcept
 {
-    return {session_.unconfirmed(), calls_.size(),   references_.open_callers,
-            watching_.size(),       watched_.size(), links_.size()};
+    return {unconfirmed(),    calls_.size(),   references_.open_callers,
+            watching_.size(), watched_.size(), links_.size()};
 }
 
 void Peer::reject(Rejected what, std::string const& sent)
@@ -270,7 +276,34 @@ bool Peer::take(Frame const& frame)
     }
     if (is_counted(frame.kind)) {
         session_.count_received(frame);
+        frame.kind == FrameKind::piece ? take_piece(frame.content) : take_counted(frame);
+    } else if (Option<Received> const received = frame.as<Received>(); received.is_none()) {
+        reject(Rejected::frame, "a damaged frame");
+    } else if (!session_.confirmed(received->count)) {
+        reject(Rejected::frame, "a confirmation of frames it cannot have got");
+        disconnect();
+        return false;
     }
+    return true;
+}
+
+void Peer::take_piece(std::string_view piece)
+{
+    pieces_.allow(FrameReader::most_of_member);
+    pieces_.add(piece);
+    std::optional<Frame> const whole = pieces_.next();
+    if (whole) {
+        take_counted(*whole);
+    } else if (pieces_.failed()) {
+        reject(Rejected::frame, "a damaged frame");
+    }
+    if (whole || pieces_.failed()) {
+        std::exchange(pieces_, {}); // with its memory
+    }
+}
+
+void Peer::take_counted(Frame const& frame)
+{
     if (frame.kind == FrameKind::message) {
         take_message(frame.content);
     } else if (Option<NoteFrame> const note = frame.as<NoteFrame>()) {
@@ -283,16 +316,13 @@ bool Peer::take(Frame const& frame)
         take_types(*types);
     } else if (Option<SignalFrame> const signal = frame.as<SignalFrame>()) {
         take_signal(*signal);
-    } else if (Option<Received> const received = frame.as<Received>()) {
-        if (!session_.confirmed(received->count)) {
-            reject(Rejected::frame, "a confirmation of frames it cannot have got");
-            disconnect();
-            return false;
+    } else if (Option<CancelFrame> const cancel = frame.as<CancelFrame>()) {
+        if (auto const request = requests_.extract(cancel->call)) {
+            abandon(*request.mapped());
         }
-    } else if (frame.kind <= FrameKind::types) {
+    } else if (frame.kind <= FrameKind::piece) { // other kinds come from a newer version
         reject(Rejected::frame, "a damaged frame");
     }
-    return true; // other kinds come from a newer version
 }
 
 bool Peer::take_hello(Frame const& frame)

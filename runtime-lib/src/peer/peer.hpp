@@ -13,6 +13,8 @@
 #include <janus/detail/message/timer.hpp>
 
 #include "actor/signal_body.hpp"
+#include "message/shared_request.hpp"
+#include "peer/bulk_lane.hpp"
 #include "peer/frames.hpp"
 #include "peer/pacing.hpp"
 #include "peer/peers.hpp"
@@ -46,6 +48,7 @@ public:
     void dialled(std::unique_ptr<Stream> stream);
     void read(std::uint64_t stream, std::string_view piece);
     void answer(std::uint64_t call, EncodedAnswer answer);
+    void look_for_abandoned() { has_abandoned_ = true; }
 
     // What is under way between the two nodes. For simulations, between turns.
     struct Open {
@@ -80,6 +83,8 @@ private:
         friend bool operator==(Link const&, Link const&) = default;
     };
 
+    void send_frame(Address to, std::string frame);
+    void cancel_abandoned();
     void keep_calls(std::vector<RemoteCall> calls);
     void send_signal(Signal& signal);
     void answer_for_lost(Signal& signal);
@@ -89,6 +94,8 @@ private:
     void disconnect();
     void take_frames(std::size_t most);
     bool take(Frame const& frame);
+    void take_counted(Frame const& frame);
+    void take_piece(std::string_view piece);
     bool take_hello(Frame const& frame);
     bool begin_session(std::unique_ptr<Stream> stream, Hello const& hello);
     void reject(Rejected what, std::string const& sent);
@@ -104,6 +111,11 @@ private:
     void take_monitor(SignalFrame const& frame, Address target, Address watcher);
     void refuse_signal_there(SignalFrame::What answer, SignalFrame const& frame);
 
+    std::size_t unconfirmed() const { return session_.unconfirmed() + bulk_.size(); }
+    bool has_chores() const
+    {
+        return session_.to_confirm() != 0 || !full_here_.empty() || has_abandoned_;
+    }
     void flush();
     void show_unconfirmed();
     void set_full_there(Address actor, bool is_full);
@@ -121,6 +133,8 @@ private:
     bool has_sent_types_ = false;
     bool has_compared_types_ = false;
     Session session_;
+    BulkLane bulk_;
+    FrameReader pieces_; // the other side's
     Pacing pacing_;
     bool is_awaited_ = false;          // something that is not written yet
     std::uint64_t stream_ = 0;         // whose bytes count
@@ -131,7 +145,8 @@ private:
     Timer redial_;
     std::int64_t redial_after_ = 0; // milliseconds; 0: it is not waited for
 
-    Timer soon_; // to confirm what no answer has, and to look at full mailboxes
+    Timer soon_; // to confirm what no answer has, to look at full mailboxes and abandoned calls
+    bool has_abandoned_ = false;
     bool waits_for_soon_ = false;
 
     // The last message in each direction: most are like the one before.
@@ -151,9 +166,10 @@ private:
     Lock full_lock_;
     std::vector<Address> full_there_;
 
-    std::map<std::uint64_t, RemoteCall> calls_; // that wait for an answer from there
-    std::map<std::uint64_t, Watch> watching_;   // of actors there, by our number
-    std::map<std::uint64_t, Watch> watched_;    // of actors here, by our number
+    std::map<std::uint64_t, RemoteCall> calls_;       // that wait for an answer from there
+    std::map<std::uint64_t, SharedRequest> requests_; // from there, until they are answered
+    std::map<std::uint64_t, Watch> watching_;         // of actors there, by our number
+    std::map<std::uint64_t, Watch> watched_;          // of actors here, by our number
     std::vector<Link> links_;
 };
 

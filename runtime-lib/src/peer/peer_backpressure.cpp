@@ -36,7 +36,7 @@ void Peer::set_full_there(Address actor, bool is_full)
 // Until the other node has all, this one is not idle.
 void Peer::show_unconfirmed()
 {
-    std::size_t const now = session_.unconfirmed();
+    std::size_t const now = unconfirmed();
     std::size_t const before = unconfirmed_.exchange(now);
     if (before == 0 && now != 0) {
         cell().runtime->begin_pending();

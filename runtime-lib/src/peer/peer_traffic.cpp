@@ -16,6 +16,20 @@ namespace janus::detail {
 
 // -- to the other node
 
+void Peer::send_frame(Address to, std::string frame)
+{
+    bulk_.takes(to, frame.size()) ? bulk_.add(to, std::move(frame)) : session_.send_framed(frame);
+}
+
+void Peer::cancel_abandoned()
+{
+    for (auto& [number, call] : calls_) {
+        if (call.is_abandoned() && !std::exchange(call.is_cancelled, true)) {
+            session_.send(CancelFrame{number});
+        }
+    }
+}
+
 void Peer::keep_calls(std::vector<RemoteCall> calls)
 {
     for (RemoteCall& call : calls) {
@@ -42,10 +56,16 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
     }
     is_awaited_ = is_awaited_ || !message.calls.empty();
     keep_calls(std::move(message.calls));
-    AnswerSlot const* const request = request_slot(envelope->slot);
+    AnswerSlot* const request = request_slot(envelope->slot);
+    if (request != nullptr && request->operations->is_request) {
+        // The asker gives up, then looks whom to tell; we do it in the other order.
+        request->handler.store(&cell());
+        has_abandoned_ = has_abandoned_ || request->is_abandoned();
+    }
     List<ActorName> callers =
         request != nullptr ? export_callers(*request, references_) : List<ActorName>();
-    if (to == sent_.to && message.type == sent_.type && callers == sent_.head.callers &&
+    bool const is_bulk = bulk_.takes(to, message.bytes.size());
+    if (!is_bulk && to == sent_.to && message.type == sent_.type && callers == sent_.head.callers &&
         delay == sent_.head.delay) {
         session_.send_message({}, message.bytes);
     } else {
@@ -53,7 +73,10 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
                  message.type,
                  {references_.export_actor(to), String(message.type->name), message.type->revision,
                   std::move(callers), delay}};
-        session_.send_message(encode(sent_.head).unwrap(), message.bytes);
+        std::string frame;
+        append_message(frame, encode(sent_.head).unwrap(), message.bytes);
+        is_bulk ? bulk_.add(std::exchange(sent_, {}).to, std::move(frame))
+                : session_.send_framed(frame);
     }
     drop_silently(envelope, AskError{AskError::NoReply{}});
 }
@@ -61,7 +84,7 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
 void Peer::tell(Address grain, GrainNote note)
 {
     if (state_ == State::member) {
-        session_.send(NoteFrame{references_.export_actor(grain), std::move(note)});
+        send_frame(grain, to_frame(NoteFrame{references_.export_actor(grain), std::move(note)}));
     }
 }
 
@@ -70,8 +93,10 @@ void Peer::answer(std::uint64_t call, EncodedAnswer answer)
     if (state_ == State::member) {
         is_awaited_ = true;
         keep_calls(std::move(answer.calls));
+        requests_.erase(call);
         AnswerFrame const frame{call, Bytes(answer.bytes)};
-        session_.send(frame);
+        answer.bytes.size() > BulkLane::piece ? bulk_.add(BulkLane::caller, to_frame(frame))
+                                              : session_.send(frame);
         if (cell().runtime->strikes(Faults::Site::bug_answers_twice)) {
             session_.send(frame);
         }
@@ -90,7 +115,9 @@ void Peer::send_signal(Signal& signal)
             signal.from.cell != nullptr ? references_.export_actor(signal.from) : ActorName();
         frame.monitor = monitor;
         frame.reason = signal.reason;
-        session_.send(frame);
+        // The end of an actor comes behind its last answer.
+        bulk_.holds(BulkLane::caller) ? bulk_.add(signal.to, to_frame(frame))
+                                      : send_frame(signal.to, to_frame(frame));
     };
     switch (signal.kind) {
     case Kind::monitor:
@@ -143,7 +170,9 @@ void Peer::lost()
     cell().phase.store(Phase::draining, std::memory_order_relaxed); // see `is_alive`
     disconnect();
     session_ = Session();
-    reader_ = FrameReader();
+    bulk_ = BulkLane();
+    reader_ = pieces_ = FrameReader();
+    requests_.clear();
     full_here_.clear();
     has_full_there_.store(false);
     for (auto& [number, call] : std::exchange(calls_, {})) {
@@ -206,6 +235,9 @@ void Peer::take_message(std::string_view frame)
     }
     DecodedMessage const message = decode_message(content, *type, references_);
     if (message.envelope != nullptr) {
+        if (AnswerSlot* const request = request_slot(message.envelope->slot)) {
+            requests_.emplace(message.call, share(*request));
+        }
         deliver(message.envelope);
     } else {
         reject(Rejected::message,
@@ -215,8 +247,13 @@ void Peer::take_message(std::string_view frame)
 
 void Peer::deliver(Envelope* envelope)
 {
-    if (AnswerSlot* const request = request_slot(envelope->slot)) {
+    AnswerSlot* const request = request_slot(envelope->slot);
+    if (request != nullptr) {
         import_callers(*request, taken_.head.callers, references_);
+    }
+    if (taken_.head.delay == MessageHead::overdue && taken_.to.is_grain()) {
+        cell().runtime->grains->inherit(taken_.to, OwnedEnvelope(envelope));
+    } else if (request != nullptr) {
         post_request(taken_.to, envelope, *request);
     } else if (std::int64_t const delay = std::min(taken_.head.delay, std::int64_t{1} << 42);
                delay > 0) {

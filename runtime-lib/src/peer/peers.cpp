@@ -50,6 +50,13 @@ void Peers::send_timer(Address grain, SuspendedTimer timer)
     });
 }
 
+void Peers::bequeath(Address grain, OwnedEnvelope message)
+{
+    post_to_peer(*grain.cell, [grain, message = std::move(message)](Peer& peer) mutable {
+        peer.send_message(grain, message.release(), MessageHead::overdue);
+    });
+}
+
 Cell* Peers::known(NodeId node)
 {
     LockGuard const guard(lock_);

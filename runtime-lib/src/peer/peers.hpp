@@ -46,6 +46,8 @@ public:
     // Behind the messages to that cell of a grain on another node.
     void tell(Address grain, GrainNote note);
     void send_timer(Address grain, SuspendedTimer timer);
+    // See GrainDirectory::inherit.
+    void bequeath(Address grain, OwnedEnvelope message);
 
     NodeId self() const noexcept { return self_.load(); }
     std::string const& cluster() const noexcept { return cluster_; }

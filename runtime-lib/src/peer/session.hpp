@@ -16,6 +16,7 @@ class Session {
 public:
     // Frames gather until `flush`: one write for many is what makes messages cheap.
     template <class F> void send(F const& frame) { bytes_ += to_frame(frame); }
+    void send_framed(std::string_view frame) { bytes_ += frame; }
     void send_message(std::string_view head, std::string_view content)
     {
         append_message(bytes_, head, content);

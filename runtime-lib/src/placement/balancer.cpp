@@ -29,6 +29,7 @@ bool moves_unnoticed(GrainActivation const& grain)
 void Balancer::each_second()
 {
     placement_.peers.net().after(1'000, [this] { each_second(); });
+    placement_.is_relaying(); // which forgets what is answered
     if (!placement_.lease.is_held() || placement_.is_draining || placement_.host.is_stopping()) {
         return;
     }
@@ -43,17 +44,19 @@ void Balancer::each_second()
 
 void Balancer::drain(std::function<void()> done)
 {
-    constexpr long most_moves = 256; // as many as share a transaction
+    constexpr long most_moves = 256;                         // as many as share a transaction
+    bool const has_moves = placement_.moves.use_count() > 1; // first: one may end as a host
     auto counts = placement_.counts();
     bool const has_more = std::ranges::any_of(program_grain_types(), [&](GrainType const* type) {
         return counts[type->name] != 0 && placement_.has_another(*type);
     });
-    if (!has_more && moves_.use_count() == 1) {
+    if (!has_more && !has_moves && placement_.moves.use_count() == 1 && !placement_.is_relaying()) {
         return done();
     }
-    auto const room = static_cast<std::size_t>(std::max(most_moves - moves_.use_count(), 0L));
+    auto const room =
+        static_cast<std::size_t>(std::max(most_moves - placement_.moves.use_count(), 0L));
     for (Address const grain : placement_.hosted(cursor_, has_more ? room : 0)) {
-        post_to_route(grain, [&placement = placement_, token = moves_](Route& route) {
+        post_to_route(grain, [&placement = placement_, token = placement_.moves](Route& route) {
             route.begin({placement.choose_another(route.grain().type()), "drain", token});
         });
     }

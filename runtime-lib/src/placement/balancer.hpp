@@ -23,8 +23,7 @@ private:
     void wake_overdue();
 
     Placement& placement_;
-    std::shared_ptr<void const> const moves_ = std::make_shared<char>();   // each holds it
-    std::shared_ptr<void const> const listing_ = std::make_shared<char>(); // likewise
+    std::shared_ptr<void const> const listing_ = std::make_shared<char>(); // held meanwhile
     std::uint32_t cursor_ = 0;
     std::uint64_t seconds_ = 0;
     std::uint64_t obeyed_ = 0;

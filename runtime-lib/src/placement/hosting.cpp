@@ -2,13 +2,15 @@
 
 #include <janus/mailbox.hpp>
 
+#include "message/inbox_level.hpp"
 #include "message/receiving.hpp"
 
 namespace janus::detail {
 
-Hosting::Hosting(RouteContext& context, LoadResult found)
+Hosting::Hosting(RouteContext& context, LoadResult found, bool has_inherited)
     : context_(context), address_(address_of(context.cell)), type_(context.grain.type()),
-      epoch_(found.row.epoch), row_(std::make_unique<LoadResult>(std::move(found)))
+      epoch_(found.row.epoch), row_(std::make_unique<LoadResult>(std::move(found))),
+      has_granted_(has_inherited)
 {
     context_.placement.add_hosted(address_, type_);
 }
@@ -92,8 +94,11 @@ void Hosting::begin(Move move)
         return;
     }
     move_ = std::move(move);
+    move_->epoch = epoch_;
     move_->begun = context_.runtime.elapsed_nanoseconds();
     stage_ = Stage::recalling;
+    shipment_ = Shipment::none;
+    offer_ = {};
     progress_ = context_.now();
     recall();
 }
@@ -124,11 +129,49 @@ bool Hosting::must_leave()
         stage_ = Stage::working_off;
     }
     progress_ = context_.now();
-    if (context_.cell.queue == nullptr || !has_granted_) {
+    constexpr std::int64_t patience = 250'000'000; // nanoseconds
+    if (context_.cell.queue == nullptr || !has_granted_ ||
+        (shipment_ == Shipment::accepted && !is_node_lost(context_.on(offer_.node)))) {
         stage_ = Stage::leaving;
         move_->was_awake = context_.grain.is_awake();
+    } else if (shipment_ == Shipment::none &&
+               (context_.runtime.elapsed_nanoseconds() - move_->begun > patience ||
+                context_.runtime.strikes(Faults::Site::mailbox_is_long))) {
+        shipment_ = Shipment::offered;
+        offer_ = {move_->target, context_.placement.peers.new_number()};
+        context_.tell(offer_, {.kind = GrainNote::offer, .epoch = epoch_});
     }
     return is_leaving();
+}
+
+void Hosting::take_answer(GrainNote const& note)
+{
+    if (offer_ == Ticket{note.from, note.ticket}) {
+        shipment_ = note.kind == GrainNote::accept ? Shipment::accepted : Shipment::arrived;
+    }
+}
+
+bool Hosting::ship_mailbox()
+{
+    Address const target = context_.on(move_->target);
+    if (Cell& cell = context_.cell; shipment_ == Shipment::accepted && !is_node_lost(target)) {
+        while (cell.queue != nullptr && has_message(cell)) {
+            OwnedEnvelope message(std::exchange(cell.queue, cell.queue->next));
+            count_out(cell, *message);
+            if (AnswerSlot* const request = request_slot(message->slot)) {
+                context_.placement.relay(*request);
+            }
+            context_.placement.peers.bequeath(target, std::move(message));
+        }
+        context_.tell(offer_, {GrainNote::shipped});
+        shipment_ = Shipment::sent;
+        move_->has_shipped = true;
+    }
+    if (shipment_ != Shipment::sent || is_node_lost(target)) {
+        return true;
+    }
+    context_.wake_within(RouteContext::soon);
+    return false;
 }
 
 } // namespace janus::detail

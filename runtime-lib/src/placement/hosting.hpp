@@ -1,8 +1,8 @@
 #pragma once
 // Hosting: a grain whose row names this node, and the nodes that may send to it. To move it, their
 // tickets are recalled; each comes back behind its node's last message, and the grain leaves when
-// it has handled those. So no message is ever passed on, and none overtakes another. Only in the
-// grain's turns.
+// it has handled those. If that takes long, they go to the next host before the row does. So none
+// overtakes another. Only in the grain's turns.
 
 #include <optional>
 
@@ -15,12 +15,15 @@ struct Move {
     std::string_view reason;             // for metrics
     std::shared_ptr<void const> token{}; // its holders are the moves under way
     std::int64_t begun = 0;              // nanoseconds
+    std::uint64_t epoch = 0;             // of the row
     bool was_awake = false;
+    bool has_shipped = false; // its mailbox
 };
 
 class Hosting {
 public:
-    Hosting(RouteContext& context, LoadResult found);
+    // `has_inherited`: the mailbox has messages of other nodes already.
+    Hosting(RouteContext& context, LoadResult found, bool has_inherited);
     ~Hosting();
     Hosting(Hosting const&) = delete;
     Hosting& operator=(Hosting const&) = delete;
@@ -30,7 +33,6 @@ public:
     bool must_leave();
     void ended(ExitReason const& reason);
 
-    std::uint64_t epoch() const { return epoch_; }
     // The row has turned out to name another node.
     bool is_lost() const { return is_lost_->load(std::memory_order_acquire); }
 
@@ -47,11 +49,17 @@ public:
     std::optional<Move> const& move() const { return move_; }
     bool is_leaving() const { return stage_ == Stage::leaving; }
 
+    // Once it has left: false until the target has what is left in the mailbox.
+    bool ship_mailbox();
+    // The target's `accept` or `arrived`.
+    void take_answer(GrainNote const& note);
+
     // The messages of the timers that on_activate has set, and will set on the next node too.
     std::vector<std::string_view> renewed_timers;
 
 private:
     enum class Stage : std::uint8_t { recalling, working_off, leaving };
+    enum class Shipment : std::uint8_t { none, offered, accepted, sent, arrived };
     struct Holder {
         Ticket ticket;
         bool watches = false;
@@ -66,9 +74,11 @@ private:
     std::unique_ptr<LoadResult> row_; // until the grain first wakes
     std::shared_ptr<std::atomic<bool>> const is_lost_ = std::make_shared<std::atomic<bool>>(false);
     std::vector<Holder> holders_;
-    bool has_granted_ = false;
+    bool has_granted_;
     std::optional<Move> move_;
     Stage stage_ = Stage::recalling;
+    Shipment shipment_ = Shipment::none;
+    Ticket offer_;
     std::int64_t progress_ = 0; // when it last made some
 };
 

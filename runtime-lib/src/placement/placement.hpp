@@ -8,6 +8,7 @@
 #include "grain/grain_route.hpp"
 #include "membership/lease.hpp"
 #include "membership/roster.hpp"
+#include "message/shared_request.hpp"
 #include "peer/peers.hpp"
 
 namespace janus::detail {
@@ -40,6 +41,11 @@ public:
     // By the name of the type.
     std::map<std::string_view, std::int64_t> counts();
 
+    // A request has gone along with its grain, and its answer will pass this node.
+    void relay(AnswerSlot& request);
+    bool is_relaying();
+
+    std::shared_ptr<void const> const moves = std::make_shared<char>(); // a drain waits for holders
     GrainHost& host;
     Peers& peers;
     Lease const& lease;
@@ -55,6 +61,7 @@ private:
     std::map<NodeId, std::int64_t> loads_;    // with the choices since they were reported
     std::map<std::uint32_t, Address> hosted_; // by generation
     std::map<std::string_view, std::int64_t> counts_;
+    std::vector<SharedRequest> relayed_;
 };
 
 } // namespace janus::detail

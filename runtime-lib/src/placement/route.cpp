@@ -25,7 +25,13 @@ bool Route::is_needed(bool is_wanted) const
 {
     return has_message(context_.cell) || is_wanted || is_watched() ||
            context_.cell.extras->stop_requested || !orders_.empty() || !askers_.empty() ||
-           !applicants_.empty();
+           !applicants_.empty() || inheritance_;
+}
+
+bool Route::is_settled() const
+{
+    return !lookup_ && !inheritance_ && applicants_.empty() && !(hosting_ && hosting_->move()) &&
+           (!subscription_ || subscription_->is_granted);
 }
 
 bool Route::is_lost() const
@@ -35,6 +41,7 @@ bool Route::is_lost() const
 
 bool Route::forget_all()
 {
+    inheritance_.reset();
     if (hosting_) {
         // Their senders have gone on with the next host.
         context_.grain.refuse_messages(AskError{AskError::NodeLost{}});
@@ -66,6 +73,9 @@ GrainRoute::Place Route::locate(bool is_wanted)
             serve();
             if (!hosting_->must_leave()) {
                 return Place::here;
+            }
+            if (!hosting_->ship_mailbox()) {
+                return Place::unknown;
             }
             hand_over();
         } else if (lookup_) {
@@ -138,6 +148,7 @@ void Route::take(GrainNote const& note)
             return context_.tell(ticket, {GrainNote::release});
         }
         subscription_->is_granted = true;
+        inheritance_.reset(); // the move was given up, or its node has died
         attempts_ = 0;
         return;
     case GrainNote::recall:
@@ -153,6 +164,11 @@ void Route::take(GrainNote const& note)
             subscription_->watches = false;
         }
         return hosting_ ? void() : tell_watchers(context_.cell, note.reason);
+    case GrainNote::offer:
+    case GrainNote::accept:
+    case GrainNote::shipped:
+    case GrainNote::arrived:
+        return take_shipment_note(note);
     default:
         return hosting_ ? obey(note) : orders_.push_back(note);
     }
@@ -192,6 +208,18 @@ bool Route::look_up()
     }
     LoadResult result = std::move(lookup_->result());
     lookup_.reset();
+    if (move_ && move_->has_shipped && context_.placement.roster()->is_active(move_->target)) {
+        // The grain must follow its mailbox.
+        if (outcome == Lookup::Outcome::store_failed) {
+            lookup_.emplace(context_, 2 * RouteContext::soon);
+            return true;
+        }
+        if (result.row.owner == context_.self && result.row.epoch == move_->epoch) {
+            lookup_.emplace(context_,
+                            StoreClaim{context_.key(), context_.self, move_->epoch, move_->target});
+            return true;
+        }
+    }
     if (auto const move = std::move(move_)) {
         Metrics& metrics = context_.runtime.metrics;
         metrics.count("moves_total",
@@ -222,9 +250,14 @@ void Route::found(LoadResult result)
         return subscribe(result.row.owner);
     }
     attempts_ = 0;
-    hosting_ = std::make_unique<Hosting>(context_, std::move(result));
+    std::uint64_t const epoch = result.row.epoch;
+    hosting_ = std::make_unique<Hosting>(context_, std::move(result), inheritance_ != nullptr);
+    if (auto const inherited = std::move(inheritance_)) {
+        inherited->put_into_mailbox(epoch);
+    }
     if (context_.placement.is_draining) {
-        hosting_->begin({context_.placement.choose_another(grain().type()), "drain"});
+        hosting_->begin(
+            {context_.placement.choose_another(grain().type()), "drain", context_.placement.moves});
     }
 }
 
@@ -251,6 +284,7 @@ void Route::store_failed(LoadResult const& result)
 
 void Route::refuse(AskError const& error)
 {
+    inheritance_.reset();
     grain().refuse_messages(error);
     tell_watchers(context_.cell, ExitReason{ExitReason::error{error.name()}});
     context_.cell.extras->stop_requested = false;

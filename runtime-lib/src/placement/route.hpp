@@ -7,6 +7,7 @@
 
 #include "actor/own_timers.hpp"
 #include "placement/hosting.hpp"
+#include "placement/inheritance.hpp"
 #include "placement/lookup.hpp"
 
 namespace janus::detail {
@@ -24,12 +25,17 @@ public:
     bool must_leave() override { return hosting_->must_leave(); }
     Option<String> destination() const override;
     void take(GrainNote const& note) override;
+    void inherit(OwnedEnvelope message) override;
     void ended(ExitReason const& reason) override;
 
     // Answers with the host, once the moves asked for so far are over.
     void find_host(Reply<NodeId> reply) { askers_.push_back(std::move(reply)); }
     // Nothing happens unless the grain is hosted here.
     void begin(Move move);
+    // Neither does it move, nor is its host looked for.
+    bool is_settled() const;
+    // What it knows is void, and its next turn will see to that.
+    bool is_lost() const;
     GrainActivation& grain() const { return context_.grain; }
 
 private:
@@ -42,12 +48,12 @@ private:
 
     bool is_watched() const;
     bool is_needed(bool is_wanted) const;
-    bool is_lost() const;
     // False while other nodes may still send here.
     bool forget_all();
     void serve();
     void obey(GrainNote const& order);
     void hand_over();
+    void take_shipment_note(GrainNote const& note);
     // False while it waits.
     bool look_up();
     void found(LoadResult result);
@@ -70,6 +76,7 @@ private:
     std::vector<GrainNote> orders_;      // for the host, when there is one
     std::vector<SuspendedTimer> timers_; // likewise
     std::vector<Reply<NodeId>> askers_;
+    std::unique_ptr<Inheritance> inheritance_;
     std::unique_ptr<Move> move_; // whose row is being given away
 
     NodeId hint_ = 0; // who knows more than the store will soon

@@ -86,6 +86,30 @@ Option<String> Route::destination() const
     return target != nullptr ? Option<String>(target->name) : none;
 }
 
+void Route::take_shipment_note(GrainNote const& note)
+{
+    Ticket const offer{note.from, note.ticket};
+    if (note.kind == GrainNote::shipped) {
+        context_.tell(offer, {GrainNote::arrived});
+    } else if (note.kind != GrainNote::offer) {
+        hosting_ ? hosting_->take_answer(note) : void();
+    } else if (!hosting_ && !is_lost() && !(subscription_ && subscription_->is_granted)) {
+        // First, for a drain that begins now must wait for it.
+        auto expected = std::make_unique<Inheritance>(context_, note.epoch);
+        if (!context_.placement.is_draining) {
+            inheritance_ = std::move(expected);
+            context_.tell(offer, {GrainNote::accept});
+        }
+    }
+}
+
+void Route::inherit(OwnedEnvelope message)
+{
+    if (inheritance_) {
+        inheritance_->add(std::move(message));
+    }
+}
+
 void Route::hand_over()
 {
     move_ = std::make_unique<Move>(*hosting_->move());
@@ -96,7 +120,7 @@ void Route::hand_over()
         orders_.push_back({GrainNote::wake});
     }
     lookup_.emplace(context_,
-                    StoreClaim{context_.key(), context_.self, hosting_->epoch(), move_->target});
+                    StoreClaim{context_.key(), context_.self, move_->epoch, move_->target});
     hosting_.reset();
     attempts_ = 1;
     used_ = context_.now();

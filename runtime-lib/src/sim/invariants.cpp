@@ -7,6 +7,7 @@
 
 #include "actor/extras.hpp"
 #include "peer/peer.hpp"
+#include "placement/route.hpp"
 
 namespace janus::detail {
 
@@ -109,6 +110,32 @@ std::string violated_invariant(std::span<Peers* const> nodes)
         }
     }
     return {};
+}
+
+std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const& rows)
+{
+    std::uint32_t cursor = 0;
+    for (Address const address : node.hosted(cursor, 100)) {
+        GrainActivation const& grain = activation_of(*address.cell);
+        auto const row = rows.find({std::string(grain.type().name), grain.key()});
+        if (!static_cast<Route const*>(grain.route())->is_lost() &&
+            (row == rows.end() || row->second.owner != node.lease.holder())) {
+            return grain.text() + " lives on a node that its row does not name";
+        }
+    }
+    return {};
+}
+
+std::string unsettled_route(Runtime& node)
+{
+    std::string found;
+    node.for_each_cell([&](Cell& cell) {
+        if (cell.extras != nullptr && cell.extras->grain != nullptr &&
+            !static_cast<Route const*>(activation_of(cell).route())->is_settled()) {
+            found = activation_of(cell).text() + " does not come to rest";
+        }
+    });
+    return found;
 }
 
 std::string leak_after_stop(std::span<Peers* const> nodes)

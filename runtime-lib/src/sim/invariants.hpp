@@ -5,6 +5,8 @@
 #include <span>
 #include <string>
 
+#include "placement/placement.hpp"
+
 namespace janus::detail {
 
 class Peers;
@@ -15,5 +17,9 @@ std::string violated_invariant(std::span<Peers* const> nodes);
 
 // When all actors have ended and all bytes have arrived: no frames, monitors or links are left.
 std::string leak_after_stop(std::span<Peers* const> nodes);
+// Of a node that serves: each grain that runs on it has a row that says so.
+std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const& rows);
+// At rest no grain moves or is looked for.
+std::string unsettled_route(Runtime& node);
 
 } // namespace janus::detail

@@ -57,19 +57,32 @@ public:
     }
     void claim(StoreClaim claim, Loaded done) override
     {
+        if (is_cut()) {
+            return read(claim.key, done);
+        }
+        if (Member const* const host = model_.roster_.find(claim.to);
+            host != nullptr && host->is_live() && host->revision_of(claim.key.type) == 0) {
+            model_.violated("a grain is given to a node that lacks what it requires");
+        }
         if (claim.from != owner() && model_.roster_.is_live(claim.from)) {
             model_.violated("a grain is taken from a member");
         }
-        is_cut() ? read(claim.key, done) : store_->claim(claim, done);
+        store_->claim(claim, done);
     }
+    void release(StoreKey key) override { is_cut() ? void() : store_->release(key); }
+    void stay_on(std::uint64_t timeline) override { server_ = timeline; }
     std::unique_ptr<MemberTable> open_members() override
     {
         return std::make_unique<Table>(model_, node_);
     }
 
 private:
-    bool is_cut() const { return model_.cut_.contains(node_); }
+    bool is_cut() const
+    {
+        return model_.cut_.contains(node_) || (server_ != 0 && server_ != model_.server_);
+    }
 
+    std::uint64_t server_ = 0;
     ModelStore& model_;
     std::size_t const node_;
 };
@@ -88,6 +101,26 @@ std::unique_ptr<Stores> ModelStore::open(std::size_t node)
     return stores;
 }
 
+std::function<void()> ModelStore::copy_to_standby()
+{
+    return [this, server = server_,
+            copy = std::tuple(rows(), roster_, document_, version_, heartbeats_)] {
+        if (server_ == server) {
+            std::tie(rows(), roster_, document_, version_, heartbeats_) = copy;
+            ++server_;
+            distrusted_until_ = timeline_.now() + 4'000'000'000;
+        }
+    };
+}
+
+void ModelStore::delete_the_dead()
+{
+    std::erase_if(roster_.members, [](Member const& member) { return !member.is_live(); });
+    std::erase_if(heartbeats_, [this](auto const& one) { return !roster_.is_live(one.first); });
+    document_ = roster_.document();
+    ++version_;
+}
+
 TableResult ModelStore::run(TableRequest const& request)
 {
     auto& [own, beaten] = heartbeats_[request.beats];
@@ -100,18 +133,16 @@ TableResult ModelStore::run(TableRequest const& request)
     if (replaces) {
         ++version_;
         Roster const before = std::exchange(roster_, *Roster::read(document_ = request.document));
-        for (Member const& member : before.members) {
-            Member const* const now = roster_.find(member.id);
-            if (now != nullptr ? now->status < member.status : member.is_live()) {
-                violated("the status of a member has gone back");
-            }
+        if (!roster_.follows(before)) {
+            violated("the status of a member has gone back");
         }
     }
     for (NodeId const node : request.forgotten) {
         heartbeats_.erase(node);
     }
     exchanged();
-    TableResult result{.was_replaced = replaces, .version = version_, .document = document_};
+    TableResult result{
+        .was_replaced = replaces, .version = version_, .document = document_, .timeline = server_};
     for (auto const& [node, last] : heartbeats_) {
         result.heartbeats.emplace_back(last.first).age =
             (timeline_.now() - last.second) / 1'000'000;

@@ -22,6 +22,13 @@ public:
     std::unique_ptr<Stores> open(std::size_t node);
     void cut(std::size_t node) { cut_.insert(node); }
     void heal() { cut_.clear(); }
+    // The call puts the standby in its place, unless another has been meanwhile.
+    std::function<void()> copy_to_standby();
+    // Its rows and its roster may lack what nodes know.
+    bool has_just_failed_over() const { return timeline_.now() < distrusted_until_; }
+    std::map<StoreKey, StoreRow>& rows() { return rows_.all(); }
+    // As an operator might.
+    void delete_the_dead();
     Roster const& roster() const noexcept { return roster_; }
 
     // Both are set before the first call.
@@ -44,6 +51,8 @@ private:
     Roster roster_;
     std::string document_;
     std::uint64_t version_ = 0;
+    std::uint64_t server_ = 1; // its timeline, in the sense of TableResult
+    std::int64_t distrusted_until_ = 0;
     std::map<NodeId, std::pair<Heartbeat, std::int64_t>> heartbeats_; // and when
 };
 

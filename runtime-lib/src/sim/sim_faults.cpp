@@ -12,7 +12,7 @@ struct Word {
     bool is_in_all = true;
 };
 
-constexpr std::array<Word, 12> words{{{"yield", &FaultKinds::yield},
+constexpr std::array<Word, 13> words{{{"yield", &FaultKinds::yield},
                                       {"wake", &FaultKinds::wake},
                                       {"late", &FaultKinds::late},
                                       {"sleep", &FaultKinds::sleep},
@@ -23,7 +23,8 @@ constexpr std::array<Word, 12> words{{{"yield", &FaultKinds::yield},
                                       {"freeze", &FaultKinds::freeze},
                                       {"move", &FaultKinds::move},
                                       {"drain", &FaultKinds::drain, false},
-                                      {"partition", &FaultKinds::partition, false}}};
+                                      {"partition", &FaultKinds::partition, false},
+                                      {"failover", &FaultKinds::failover, false}}};
 
 // Small seeds that follow each other make much the same first numbers; these do not.
 std::uint64_t scattered(std::uint64_t seed)
@@ -101,6 +102,8 @@ bool SimFaults::strikes(Site site) noexcept
         return kinds_.sleep && chance(2);
     case Site::node_is_crowded:
         return kinds_.sleep || kinds_.wake;
+    case Site::mailbox_is_long:
+        return chance(2);
     case Site::commit_is_late:
         return kinds_.store && chance(2);
     case Site::outcome_unknown:

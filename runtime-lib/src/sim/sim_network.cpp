@@ -110,6 +110,9 @@ void SimNetwork::end(std::shared_ptr<Pipe> const& pipe)
 {
     if (!std::exchange(pipe->ended, true)) {
         send(pipe, std::string());
+        if (doubles_ends) {
+            send(pipe, std::string());
+        }
     }
 }
 

@@ -35,6 +35,8 @@ public:
     void reset();
     // Its streams end at their other side, unless its machine has gone too.
     void close(std::size_t node, bool is_silent);
+    // Readers hear of each end twice.
+    bool doubles_ends = false;
     // Each connection has two.
     std::size_t open_streams() const noexcept { return open_streams_; }
 

@@ -53,6 +53,7 @@ public:
             }
         }
     }
+    std::size_t size() const noexcept { return calls_.size(); }
     // INT64_MAX if there is none.
     std::int64_t next() const noexcept
     {

@@ -58,6 +58,13 @@ public:
         }
     }
 
+    void fail_over()
+    {
+        if (world_.is_whole()) {
+            world_.after(up_to(2'000U >> below(6)), world_.store().copy_to_standby());
+        }
+    }
+
     // Some nodes lose the others, in one direction or both, or the store, or stand still.
     void partition()
     {
@@ -117,6 +124,7 @@ void plan_trouble(World& world, FaultKinds const& kinds, std::uint64_t seed)
     plan(kinds.drain, 15, &Trouble::replace);
     plan(kinds.crash, 15, &Trouble::crash);
     plan(kinds.partition, 3, &Trouble::partition);
+    plan(kinds.failover, 2, &Trouble::fail_over);
 }
 
 } // namespace janus::detail

@@ -77,7 +77,7 @@ World::~World()
     }
 }
 
-std::size_t World::start_another()
+std::size_t World::start_another(List<String> offers)
 {
     std::size_t const number = nodes_.size();
     Machine& made = *nodes_.emplace_back(std::make_unique<Machine>(*this, number));
@@ -85,6 +85,7 @@ std::size_t World::start_another()
     if (settings_.nodes > 1) {
         made.stores = store_.open(number);
         made.net = network_.open(number);
+        options.cluster.offers = std::move(offers);
         options.cluster.name = "sim";
         options.cluster.node = options.cluster.listen = "node-" + std::to_string(number + 1);
     }
@@ -202,10 +203,19 @@ void World::leave_when_drained(std::size_t number)
 
 void World::check_members()
 {
+    if (store_.has_just_failed_over()) {
+        return;
+    }
     for (std::size_t const number : living()) {
         Lease const& lease = member(number).placement().lease;
         if (lease.is_held() && !store_.roster().is_active(lease.holder())) {
             note("a node serves that is no member");
+        }
+        if (lease.is_held()) {
+            note(misplaced_grain(member(number).placement(), store_.rows()));
+        }
+        if (!lease.is_held() && member(number).obstacle().empty()) {
+            note("a node says that it is ready, but does not serve");
         }
     }
     if (store_.roster().count(Member::dead) != 0) {
@@ -235,6 +245,11 @@ void World::stop()
 std::string World::leak()
 {
     std::vector<Peers*> const nodes = living_peers();
+    for (Peers* const node : nodes) {
+        if (std::string found = unsettled_route(node->runtime()); !found.empty()) {
+            return found;
+        }
+    }
     return network_.open_streams() > 3 * nodes.size() * (nodes.size() - 1)
                ? "more connections are open than the nodes need"
                : leak_after_stop(nodes);

@@ -58,7 +58,8 @@ public:
     void crash(std::size_t number, bool with_machine = false);
     // It ends when its grains have moved.
     void drain(std::size_t number);
-    std::size_t start_another();
+    // It offers everything, unless it says what.
+    std::size_t start_another(List<String> offers = {});
     // It takes no turns for so long, as if its process were stopped.
     void freeze(std::size_t number, Duration time);
     // In one direction.

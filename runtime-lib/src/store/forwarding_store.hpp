@@ -29,10 +29,11 @@ public:
     StoreTraits traits() const override { return store_->traits(); }
     std::uint64_t owner() const override { return store_->owner(); }
     void renew_owner() override { store_->renew_owner(); }
+    void stay_on(std::uint64_t timeline) override { store_->stay_on(timeline); }
     std::unique_ptr<MemberTable> open_members() override { return store_->open_members(); }
 
 protected:
-    std::unique_ptr<Store> const store_;
+    std::unique_ptr<Store> store_;
 };
 
 } // namespace janus::detail

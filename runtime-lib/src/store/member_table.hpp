@@ -40,7 +40,8 @@ struct TableResult {
     std::uint64_t version = 0;
     std::string document = {};
     std::vector<Heartbeat> heartbeats = {};
-    std::string warning = {}; // how this engine may lose acknowledged writes
+    std::string warning = {};   // how this engine may lose acknowledged writes
+    std::uint64_t timeline = 0; // changes when a standby takes over; 0: there can be none
 };
 
 class MemberTable {

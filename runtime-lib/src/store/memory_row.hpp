@@ -7,7 +7,9 @@ namespace janus::detail {
 
 inline CommitResult commit_to(StoreRow& row, StoreWrite const& write)
 {
-    if (row.etag != write.expect_etag || row.epoch != write.epoch) {
+    bool const is_behind =
+        row.etag <= write.expect_etag && (row.etag == 0 || row.epoch <= write.epoch);
+    if (write.restores ? !is_behind : row.etag != write.expect_etag || row.epoch != write.epoch) {
         return {StoreStatus::conflict, row.etag};
     }
     row.has_state = !write.erase;
@@ -21,7 +23,7 @@ inline CommitResult commit_to(StoreRow& row, StoreWrite const& write)
     row.write_id = write.write_id;
     row.stored_at = write.stored_at;
     row.revision = write.revision;
-    return {StoreStatus::done, ++row.etag};
+    return {StoreStatus::done, row.etag = write.expect_etag + 1};
 }
 
 } // namespace janus::detail

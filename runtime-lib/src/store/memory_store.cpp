@@ -49,8 +49,9 @@ public:
     {
         done(locked([&] {
             StoreRow& row = rows_[write.key];
-            return row.owner == owner_ ? commit_to(row, write)
-                                       : CommitResult{StoreStatus::conflict, row.etag};
+            return row.owner == owner_ || write.restores
+                       ? commit_to(row, write)
+                       : CommitResult{StoreStatus::conflict, row.etag};
         }));
     }
     void release(StoreKey key) override
@@ -120,6 +121,11 @@ private:
 };
 
 MemoryRows::MemoryRows() : table_(std::make_shared<Table>()) {}
+
+std::map<StoreKey, StoreRow>& MemoryRows::all()
+{
+    return table_->rows;
+}
 
 std::unique_ptr<Store> MemoryRows::open(std::uint64_t owner) const
 {

@@ -3,6 +3,7 @@
 // nodes share. It takes every former owner for dead. Any thread.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 
 #include <janus/store.hpp>
@@ -15,6 +16,8 @@ public:
 
     // As this owner sees them; it is not 0.
     std::unique_ptr<Store> open(std::uint64_t owner) const;
+    // For a simulation, which has one thread.
+    std::map<StoreKey, StoreRow>& all();
 
 private:
     class View;

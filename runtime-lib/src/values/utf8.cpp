@@ -115,9 +115,9 @@ bool String::is_valid_utf8() const noexcept
 
 Bytes::Bytes(std::string_view bytes)
 {
-    bytes_.reserve(static_cast<std::int64_t>(bytes.size()));
-    for (char const byte : bytes) {
-        bytes_.push(static_cast<std::uint8_t>(byte));
+    if (!bytes.empty()) {
+        bytes_ = List<std::uint8_t>::filled(0, std::ssize(bytes));
+        std::memcpy(&bytes_[0], bytes.data(), bytes.size());
     }
 }
 

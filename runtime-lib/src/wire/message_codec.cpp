@@ -128,9 +128,12 @@ DecodedMessage decode_message(std::string_view bytes, WireMessage const& type,
         reader.drop_calls(unhandled);
         return {nullptr, reader.reason()};
     }
+    auto const request =
+        std::ranges::find(reader.calls(), request_slot(envelope->slot), &ValueReader::Call::slot);
+    std::uint64_t const call = request != reader.calls().end() ? request->number : 0;
     // Those in fields that this program does not know.
     reader.drop_calls(AskError{AskError::NoReply{}});
-    return {envelope, {}};
+    return {envelope, {}, call};
 }
 
 void refuse_message(std::string_view bytes, AskError const& error, ReferenceTable& table)

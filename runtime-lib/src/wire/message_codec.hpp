@@ -37,6 +37,7 @@ EncodedMessage encode_message(Envelope& envelope, ReferenceTable& table);
 struct DecodedMessage {
     Envelope* envelope = nullptr; // to be posted; null if it was refused
     std::string reason;           // why
+    std::uint64_t call = 0;       // if it is a request
 };
 
 // A refused message answers its callers by itself: `Unhandled`.

@@ -54,6 +54,8 @@ public:
     // For instance because the other node is lost.
     void fail(AskError error) { slot_->operations->fail(*slot_, std::move(error)); }
 
+    bool is_cancelled = false; // the other node was told; set once it moves no more
+
 private:
     std::uint64_t number_;
     AnswerSlot* slot_; // null once moved away

@@ -1,40 +1,10 @@
-// Members, takeovers and moves in a simulated cluster. Some scenarios are bugs that others have
-// had.
+// Members, takeovers and moves in a simulated cluster.
 
 #include <catch2/catch.hpp>
 
-#include "node/cluster_member.hpp"
-#include "workload.hpp"
+#include "sample_grains.hpp"
 
 namespace world_test {
-
-namespace {
-
-using janus::detail::Member;
-
-struct Grains : Cluster {
-    using Cluster::Cluster;
-
-    // From the first node; 0 only reads.
-    std::string ask(std::int64_t key, std::int64_t number, std::size_t from = 0)
-    {
-        return world.node(from).run([=] { return ask_port(janus::grain<Tally>(key), number); });
-    }
-    std::string move(std::int64_t key, janus::String node)
-    {
-        auto const moved = world.node(0).run(
-            [=] { return janus::cluster::migrate(janus::grain<Tally>(key), node); });
-        return moved.is_ok() ? "" : moved.error().name().to_std();
-    }
-    std::int64_t hosted(std::size_t node)
-    {
-        return world.member(node).placement().counts()["world_test.Tally"];
-    }
-    std::size_t count(Member::Status status) { return world.store().roster().count(status); }
-    std::int64_t now() { return clock.boot_nanoseconds() / 1'000'000; }
-};
-
-} // namespace
 
 TEST_CASE("under all faults callers see one grain, and their messages in order", "[cluster]")
 {
@@ -49,8 +19,9 @@ TEST_CASE("under all faults callers see one grain, and their messages in order",
 TEST_CASE("planted bugs of a cluster are found within 200 seeds", "[cluster]")
 {
     using Site = janus::Faults::Site;
-    for (Site const bug : {Site::bug_serves_alone, Site::bug_answers_without_lease,
-                           Site::bug_takes_from_living, Site::bug_leaves_early}) {
+    for (Site const bug :
+         {Site::bug_serves_alone, Site::bug_answers_without_lease, Site::bug_takes_from_living,
+          Site::bug_leaves_early, Site::bug_writes_nothing_back}) {
         std::uint64_t seed = 1;
         while (run_workload(seed, bug).empty()) {
             REQUIRE(++seed <= 200);
@@ -141,16 +112,6 @@ TEST_CASE("after a power cut a new node need not wait again", "[cluster]")
     sim.clock.advance_to(200'000'000'000);
     CHECK(sim.ask(1, 0, sim.world.start_another()) == "1");
     CHECK(sim.now() < 209'000);
-}
-
-TEST_CASE("nodes that start in the same instant make one cluster, whichever answer is lost",
-          "[cluster]")
-{
-    World::Settings settings = Cluster::settings(3, "none");
-    while (++settings.failing_exchange < 30) {
-        Grains sim(8, settings);
-        CHECK((sim.count(Member::active) == 3 && sim.now() < 5'000));
-    }
 }
 
 TEST_CASE("a new node is filled, and one that drains is emptied", "[cluster]")

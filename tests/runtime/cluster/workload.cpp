@@ -7,8 +7,14 @@ namespace world_test {
 namespace {
 
 std::function<void()> before_message; // while a workload runs
+std::function<void()> reminded;
 
 } // namespace
+
+void Tally::on_reminder()
+{
+    reminded();
+}
 
 janus::Behaviour Tally::run(janus::Mailbox<PortMsg>& inbox)
 {
@@ -18,7 +24,13 @@ janus::Behaviour Tally::run(janus::Mailbox<PortMsg>& inbox)
         if (before_message) {
             before_message();
         }
-        if (number != 0) {
+        if (pause != 0) {
+            auto sleeping = janus::sleep(janus::milliseconds(pause));
+            co_await sleeping;
+        }
+        if (number == set_reminder) {
+            janus::grain_remind("once", janus::seconds(15));
+        } else if (number != 0) {
             auto const before = last.get(number >> 32);
             count = before && *before >= number ? INT64_MIN : count + 1;
             last.set(number >> 32, number);
@@ -38,10 +50,17 @@ public:
     {
         before_message = [this] {
             auto const node = janus::detail::current_runtime().nodes->home_of({});
-            note(sim_.world.store().roster().is_active(node) ? "" : "a replaced grain runs");
+            auto const& store = sim_.world.store();
+            note(store.roster().is_active(node) || store.has_just_failed_over()
+                     ? ""
+                     : "a replaced grain runs");
+        };
+        reminded = [this] {
+            note(now() < reminder_set_ + 15'000 ? "a reminder has come early" : "");
+            awaits_reminder_ = false;
         };
     }
-    ~Workload() { before_message = nullptr; }
+    ~Workload() { before_message = reminded = nullptr; }
 
     std::string run()
     {
@@ -49,11 +68,16 @@ public:
         for (std::size_t const node : world.living()) {
             janus::detail::start_function(world.node(node).runtime(), call(node), true);
         }
+        janus::detail::start_function(world.node(0).runtime(), set_reminder(), true);
         sim_.pass(janus::seconds(may_lose_ ? 61 : 36));
         is_over_ = true;
         world.heal();
         note(world.run_until_whole() ? "" : "the nodes have not come together again");
         sim_.pass(janus::seconds(5));
+        for (int second = 0; awaits_reminder_ && second < 70; ++second) {
+            sim_.pass(janus::seconds(1));
+        }
+        note(awaits_reminder_ ? "a reminder has not come" : "");
         for (std::size_t key = 0; key < grains; ++key) {
             note(world.node(0).run([&] { return ask(key, 0); }));
             note(seen_[key] > sent_[key]                 ? "a message has come twice"
@@ -81,7 +105,23 @@ private:
         made.options.cluster.store_patience = janus::seconds(15);
         moves_ = made.faults.move;
         may_lose_ = made.faults.crash || made.faults.partition;
+        // A node that ends together with the store's server cannot write anything back.
+        made.faults.failover = !may_lose_ && !made.faults.drain && random_.next() >> 63 != 0;
+        may_lose_ = may_lose_ || made.faults.failover;
+        is_calm_ = !may_lose_ && !made.faults.store && !made.faults.net && !made.faults.freeze &&
+                   !made.faults.drain;
         return made;
+    }
+
+    std::int64_t now() { return sim_.clock.boot_nanoseconds() / 1'000'000; }
+
+    // In a grain that nobody else wakes.
+    janus::Behaviour set_reminder()
+    {
+        reminder_set_ = now();
+        auto asking = janus::grain<Tally>(grains).ask(PortMsg::Count{Tally::set_reminder, {}});
+        janus::Result<std::int64_t> const answer = co_await asking;
+        awaits_reminder_ = answer.is_ok();
     }
 
     // Half of the grains are rarely written: one that waits for a commit hides late answers.
@@ -118,7 +158,9 @@ private:
         std::int64_t const least = seen_[key] + (number != 0 ? 1 : 0);
         sent_[key] += number != 0 ? 1 : 0;
         auto asking = janus::grain<Tally>(key).ask(PortMsg::Count{number, {}},
-                                                   janus::seconds(may_lose_ && !is_over_ ? 1 : 30));
+                                                   janus::seconds(may_lose_ && !is_over_ ? 1
+                                                                  : is_calm_             ? 5
+                                                                                         : 30));
         janus::Result<std::int64_t> const answer = co_await asking;
         if (answer.is_error()) {
             co_return "a call has failed with " + answer.error().name().to_std();
@@ -136,6 +178,9 @@ private:
     bool moves_ = false;
     bool may_lose_ = false;
     bool is_over_ = false;
+    bool is_calm_ = false; // nothing but moves holds a call up
+    bool awaits_reminder_ = false;
+    std::int64_t reminder_set_ = 0;
     std::array<std::int64_t, grains> sent_{};
     std::array<std::int64_t, grains> seen_{};
     std::string problem_;

@@ -16,6 +16,10 @@ class Tally {
 public:
     explicit Tally(std::int64_t) {}
     janus::Behaviour run(janus::Mailbox<PortMsg>& inbox);
+    void on_reminder();
+
+    static constexpr std::int64_t set_reminder = -1; // as the number
+    static inline std::int64_t pause = 0;            // milliseconds for each message
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -38,5 +42,6 @@ std::string run_workload(std::uint64_t seed, std::optional<janus::Faults::Site> 
 template <> struct janus::actor_traits<world_test::Tally> {
     using message = wire_sample::PortMsg;
     using key = std::tuple<std::int64_t>;
+    static constexpr std::array<std::string_view, 1> requires_capabilities{"abacus"};
     static constexpr std::string_view name = "world_test.Tally";
 };

@@ -8,6 +8,7 @@
 #include "../store/file_size_limit.hpp"
 #include "grain/name_table.hpp"
 #include "sample_grains.hpp"
+#include "seams/interrupts.hpp"
 
 namespace many_grains {
 
@@ -86,6 +87,7 @@ TEST_CASE("names of sleeping grains take bounded memory, and none is lost to a f
     };
     add(300);
     {
+        janus::detail::survive_file_size_limit();
         FileSizeLimit const limit(65'536);
         add(3'000);
     }

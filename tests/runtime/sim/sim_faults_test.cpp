@@ -163,6 +163,6 @@ TEST_CASE("a seed gives the same run on every build", "[sim]")
     }
     // Whoever changes what a run does finds the new numbers in the failure of this test, and must
     // find the same ones with g++, clang and each sanitizer.
-    CHECK(turns == 3'242);
-    CHECK(digest == 0x269D'4051'3187'64C9U);
+    CHECK(turns == 3'247);
+    CHECK(digest == 0x6B93'AC1C'6BB8'326CU);
 }

@@ -4,6 +4,7 @@
 
 #include <janus/store.hpp>
 
+#include "store/postgresql/schema.hpp"
 #include "store/postgresql/server_fault.hpp"
 #include "store/threaded_member_table.hpp"
 
@@ -32,18 +33,22 @@ public:
         if (server_->run().back().number(0) != 0) {
             warning_ =
                 "the PostgreSQL server has standbys, but no synchronous one: a failover would "
-                "lose the last writes. Set synchronous_standby_names";
+                "lose the last writes of a node that dies with it. Set synchronous_standby_names";
         }
     }
 
     TableResult run(TableRequest const& request)
     try {
-        queue(server_ ? *server_ : server_.emplace(url_), request);
+        if (!server_) {
+            timeline_ = timeline_of(server_.emplace(url_));
+        }
+        queue(*server_, request);
         std::vector<Pipeline::Rows> const rows = server_->run();
         TableResult result{.was_replaced = rows[1].count() == 1,
                            .version = rows[3].number(0),
                            .document = std::string(rows[3].bytes(1)),
-                           .warning = warning_};
+                           .warning = warning_,
+                           .timeline = timeline_};
         Pipeline::Rows const& all = rows[4];
         for (int i = 0; i < all.count(); ++i) {
             result.heartbeats.push_back({all.number(0, i), all.number(1, i),
@@ -86,6 +91,7 @@ private:
 
     std::string const url_;
     std::optional<Pipeline> server_;
+    std::uint64_t timeline_ = timeline_of(*server_);
     std::string warning_;
 };
 

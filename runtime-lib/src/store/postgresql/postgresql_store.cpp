@@ -112,6 +112,7 @@ public:
 
     std::uint64_t owner() const override { return renewed_owner_; }
     void renew_owner() override { renewed_owner_ = next_owner(renewed_owner_); }
+    void stay_on(std::uint64_t timeline) override { wanted_timeline_ = timeline; }
     std::unique_ptr<MemberTable> open_members() override { return open_postgresql_members(url_); }
 
 private:
@@ -119,11 +120,18 @@ private:
     {
         bool is_sent = false;
         try {
-            if (!server_) {
-                begin_session(server_.emplace(url_), owner_);
-            }
-            if (owner_ != renewed_owner_) {
+            if (!server_ || owner_ != renewed_owner_) {
+                timeline_ = 0;
                 begin_session(server_.emplace(url_), owner_ = renewed_owner_);
+            }
+            if (wanted_timeline_ != 0 && timeline_ == 0) {
+                timeline_ = timeline_of(*server_);
+            }
+            if (timeline_ != 0 && timeline_ != wanted_timeline_) {
+                if (timeline_ < wanted_timeline_) {
+                    server_.reset();
+                }
+                return fail(requests, {"store '" + name() + "': a standby has taken over."}, false);
             }
             is_sent = true;
             run_in_pipeline(requests);
@@ -170,7 +178,8 @@ private:
                 return one.listed || !keys.emplace(one.write.key.type, one.write.key.key).second;
             });
         auto const is_plain = [](Request const& one) {
-            return one.committed && !one.write.appends && one.write.bytes.size() < large_value;
+            return one.committed && !one.write.appends && !one.write.restores &&
+                   one.write.bytes.size() < large_value;
         };
         return has_order ? Requests()
                          : Requests(requests.begin(),
@@ -218,7 +227,9 @@ private:
             return server_->queue_prepared("read", {type, key, owner_});
         case Call::commit:
             return server_->queue_prepared(
-                write.appends ? "append" : "replace",
+                write.restores  ? "restore"
+                : write.appends ? "append"
+                                : "replace",
                 {type, key, owner_, write.expect_etag, write.epoch, write.write_id, write.revision,
                  static_cast<std::uint64_t>(write.stored_at), write.checksum,
                  write.erase ? Pipeline::Value(nullptr) : write.bytes, reminder});
@@ -273,6 +284,8 @@ private:
     std::string const url_;
     std::uint64_t owner_ = 0; // of the session
     std::atomic<std::uint64_t> renewed_owner_{0};
+    std::uint64_t timeline_ = 0; // of the session, once that matters
+    std::atomic<std::uint64_t> wanted_timeline_{0};
     std::optional<Pipeline> server_;
     std::optional<WatchThread> heartbeat_;
 };

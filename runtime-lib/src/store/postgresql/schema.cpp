@@ -49,13 +49,23 @@ void prepare_commits(Pipeline& server)
                " RETURNING etag)" +
                rest;
     };
-    std::string const replace = guarded(", bytes = $10", R"(,
+    std::string const drop_changes = R"(,
         dropped AS (DELETE FROM janus_changes
                     WHERE type = $1 AND key = $2 AND EXISTS (SELECT FROM written))
-        SELECT etag FROM written)");
+        SELECT etag FROM written)";
+    std::string const replace = guarded(", bytes = $10", drop_changes);
+    std::string const restore = R"(
+        WITH written AS (
+            INSERT INTO janus_grains AS g
+            VALUES ($1, $2, $3, $5, $4::bigint + 1, $6, $7, $8, $9, $10, $11)
+            ON CONFLICT (type, key) DO UPDATE SET etag = $4 + 1, write_id = $6, revision = $7,
+                stored_at = $8, checksum = $9, bytes = $10, next_reminder = $11
+            WHERE g.etag <= $4 AND (g.etag = 0 OR g.epoch <= $5) RETURNING etag))" +
+                                drop_changes;
     std::string const append = guarded("", R"(
         INSERT INTO janus_changes SELECT $1, $2, etag, $10 FROM written RETURNING etag)");
     server.prepare("replace", replace.c_str());
+    server.prepare("restore", restore.c_str());
     server.prepare("append", append.c_str());
     server.prepare("replace_all", R"(
         WITH written AS (
@@ -99,6 +109,14 @@ std::uint64_t create_tables(Pipeline& server)
     }
     server.queue("SELECT max(version) FROM janus_format");
     return server.run().back().number(0);
+}
+
+// pg_control_checkpoint() still shows the former one for a while after a promotion.
+std::uint64_t timeline_of(Pipeline& server)
+{
+    server.queue(R"(
+        SELECT ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint)");
+    return server.run()[0].number(0);
 }
 
 // Not counted: a failover that forgets would give a number out twice.

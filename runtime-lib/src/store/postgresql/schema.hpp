@@ -30,5 +30,7 @@ std::int64_t process_of(std::uint64_t owner);
 // stored at, checksum, bytes (if it is the owner's, or that is 0) and next reminder. Those that
 // write give one row if they did. Throws PostgresError, also for a server that may lose commits.
 void begin_session(Pipeline& server, std::uint64_t owner);
+// Rises when a standby is promoted, which ends every connection.
+std::uint64_t timeline_of(Pipeline& server);
 
 } // namespace janus::detail

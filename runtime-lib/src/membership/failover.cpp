@@ -1,0 +1,72 @@
+// A member whose store has gone on to a standby. It writes back what that lacks, and says so with
+// its beats; grains change their owners again when all members have.
+
+#include "membership/membership.hpp"
+
+namespace janus::detail {
+
+// After each beat, before `roster_` has learnt from it.
+void Membership::follow_timeline(std::uint64_t timeline)
+{
+    if (timeline == 0) {
+        return;
+    }
+    if (timeline_ == 0) {
+        store_.stay_on(recovered_ = timeline);
+    } else if (timeline != timeline_ && stored_.find(self_) != nullptr && !stored_.is_live(self_)) {
+        store_.forget(); // the others have gone on without it
+    } else if (timeline != timeline_ && !stored_.follows(roster_)) {
+        unlisted_until_ = now() + 5'000;
+    }
+    timeline_ = timeline;
+    if (recovered_ != timeline) {
+        if (peers_.runtime().strikes(Faults::Site::bug_writes_nothing_back)) {
+            store_.forget();
+        }
+        if (!std::exchange(is_recovering_, true)) {
+            store_.recover(timeline, [this, timeline](RecoveringStore::Recovery recovery) {
+                peers_.net().after(0, [=, this] { recovered(timeline, recovery); });
+            });
+        }
+        return;
+    }
+    bool const waits =
+        now() < unlisted_until_ || std::ranges::any_of(stored_.members, [&](Member const& member) {
+            std::uint64_t const its = heartbeats_.timeline_of(member.id);
+            return member.is_live() && its != 0 && its != timeline;
+        });
+    store_.allow(waits ? RecoveringStore::Access::own_rows : RecoveringStore::Access::all);
+    if (now() - aged_ > 60'000) {
+        aged_ = now();
+        store_.age();
+    }
+}
+
+void Membership::recovered(std::uint64_t timeline, RecoveringStore::Recovery const& recovery)
+{
+    is_recovering_ = false;
+    if (recovery.restored != 0) {
+        peers_.runtime().metrics.count("store_rollbacks_total");
+        say(LogLevel::warning,
+            "a standby has taken over that lacked the last writes; states written back: " +
+                std::to_string(recovery.restored));
+    }
+    if (!recovery.is_whole && listed_ != Probes::never) {
+        rejoin_after_loss();
+    }
+    if (!recovery.has_failed) {
+        recovered_ = timeline;
+        beat_soon();
+    }
+}
+
+// Rows and roster may name other owners and members than this node believes in.
+void Membership::rejoin_after_loss()
+{
+    peers_.runtime().metrics.count("store_rollbacks_total");
+    say(LogLevel::error,
+        "the store has lost its last writes; this node drops its grains and joins again");
+    begin_as_new_member();
+}
+
+} // namespace janus::detail

@@ -1,0 +1,21 @@
+#pragma once
+// SharedRequest: a share of an answer slot, for one who only watches it.
+
+#include <memory>
+
+#include <janus/detail/message/answer_slot.hpp>
+
+namespace janus::detail {
+
+struct DropOwner {
+    void operator()(AnswerSlot* slot) const noexcept { drop_owner(*slot); }
+};
+using SharedRequest = std::unique_ptr<AnswerSlot, DropOwner>;
+
+inline SharedRequest share(AnswerSlot& slot) noexcept
+{
+    slot.owners.fetch_add(1, std::memory_order_relaxed);
+    return SharedRequest(&slot);
+}
+
+} // namespace janus::detail

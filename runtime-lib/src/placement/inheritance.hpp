@@ -1,0 +1,37 @@
+#pragma once
+// Inheritance: the mailbox that a grain brings along to this node. Its messages are older than all
+// that wait for the grain here, so they go ahead of those. While it lasts, the node does not leave.
+// Only in the grain's turns.
+
+#include "message/inbox_level.hpp"
+#include "placement/route_context.hpp"
+
+namespace janus::detail {
+
+class Inheritance {
+public:
+    // `epoch` is that of the former host.
+    Inheritance(RouteContext& context, std::uint64_t epoch) : context_(context), epoch_(epoch) {}
+
+    void add(OwnedEnvelope message) { messages_.push_back(std::move(message)); }
+    // Not if the grain was elsewhere in between, and may have handled newer ones.
+    void put_into_mailbox(std::uint64_t epoch)
+    {
+        Cell& cell = context_.cell;
+        for (; epoch == epoch_ + 1 && !messages_.empty(); messages_.pop_back()) {
+            Envelope* const envelope = messages_.back().release();
+            envelope->generation = address_of(cell).generation;
+            count_in(cell, *envelope);
+            count_taken(cell, level_of(*envelope));
+            envelope->next = std::exchange(cell.queue, envelope);
+        }
+    }
+
+private:
+    RouteContext& context_;
+    std::uint64_t const epoch_;
+    std::shared_ptr<void const> const token_ = context_.placement.moves;
+    std::vector<OwnedEnvelope> messages_;
+};
+
+} // namespace janus::detail

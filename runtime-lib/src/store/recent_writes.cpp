@@ -1,0 +1,108 @@
+#include "store/recent_writes.hpp"
+
+#include <utility>
+
+#include "store/memory_row.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+StoreWrite write_leading_to(StoreKey key, StoreRow row)
+{
+    return {.key = std::move(key),
+            .expect_etag = row.etag - 1,
+            .epoch = row.epoch,
+            .write_id = row.write_id,
+            .stored_at = row.stored_at,
+            .revision = row.revision,
+            .next_reminder = row.next_reminder,
+            .erase = !row.has_state,
+            .checksum = row.checksum,
+            .bytes = std::move(row.bytes),
+            .restores = true};
+}
+
+} // namespace
+
+std::optional<StoreWrite> RecentWrites::Row::missing_in(StoreRow now) const
+{
+    std::uint64_t const before = now.etag;
+    for (StoreWrite write : writes) {
+        now.epoch = write.epoch;
+        write.restores = !write.appends; // a change needs the very state that it was made to
+        commit_to(now, write);
+    }
+    return now.etag == before ? std::nullopt
+                              : std::optional(write_leading_to(writes.back().key, std::move(now)));
+}
+
+RecentWrites::Row& RecentWrites::touch(StoreKey const& key, std::size_t bytes)
+{
+    if (bytes_ > 2 * largest_write) {
+        age();
+    }
+    bytes_ += bytes + sizeof(StoreWrite) + key.key.size();
+    if (auto known = old_.extract(key)) {
+        std::size_t size = 0;
+        for (StoreWrite const& write : known.mapped().writes) {
+            size += write.bytes.size() + sizeof(StoreWrite);
+        }
+        if (auto& writes = known.mapped().writes; size > largest_write) {
+            writes.erase(writes.begin(), writes.begin() + (std::ssize(writes) + 1) / 2);
+        }
+        bytes_ += std::min(size, largest_write);
+        return young_.insert(std::move(known)).position->second;
+    }
+    return young_[key];
+}
+
+void RecentWrites::written(StoreWrite write, std::uint64_t owner)
+{
+    bool const is_kept = write.bytes.size() <= largest_write;
+    Row& row = touch(write.key, is_kept ? write.bytes.size() : 0);
+    row.owner = owner;
+    row.epoch = write.epoch;
+    row.etag = write.expect_etag + 1;
+    if (is_kept && !write.appends) {
+        row.writes.clear();
+    }
+    if (is_kept) {
+        row.writes.push_back(std::move(write));
+    }
+}
+
+void RecentWrites::found(StoreKey const& key, StoreRow const& row)
+{
+    Row& known = touch(key, 0);
+    known.owner = row.owner;
+    known.epoch = row.epoch;
+    if (row.etag > known.etag && row.bytes.size() <= largest_write) {
+        return written(write_leading_to(key, row), row.owner);
+    }
+    known.etag = std::max(known.etag, row.etag);
+}
+
+void RecentWrites::let_go(StoreKey const& key)
+{
+    for (Rows* const rows : {&young_, &old_}) {
+        if (auto const known = rows->find(key); known != rows->end()) {
+            known->second.owner = 0;
+        }
+    }
+}
+
+void RecentWrites::age()
+{
+    old_ = std::exchange(young_, {});
+    bytes_ = 0;
+}
+
+RecentWrites::Rows RecentWrites::all() const
+{
+    Rows rows = young_;
+    rows.insert(old_.begin(), old_.end());
+    return rows;
+}
+
+} // namespace janus::detail

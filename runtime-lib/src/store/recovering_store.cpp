@@ -1,0 +1,162 @@
+#include "store/recovering_store.hpp"
+
+#include <utility>
+
+namespace janus::detail {
+
+namespace {
+
+constexpr char const* recovering = "a standby has taken over; the nodes write back what it lacks.";
+
+} // namespace
+
+// Each call under way holds it; the store answers them on one thread.
+struct RecoveringStore::Progress : Recovery {
+    explicit Progress(std::function<void(Recovery)> call) : done(std::move(call)) {}
+    ~Progress() { done(*this); }
+
+    std::function<void(Recovery)> done;
+};
+
+// The last callbacks still use this one, and through it the store.
+RecoveringStore::~RecoveringStore()
+{
+    delete store_.get();
+    static_cast<void>(store_.release());
+}
+
+bool RecoveringStore::refuses(Access needed, Loaded const& done) const
+{
+    bool const is_refused = access_ < needed;
+    if (is_refused) {
+        done({.row = {}, .fault = {recovering}});
+    }
+    return is_refused;
+}
+
+// The former owner of a grain may be gone, and its last writes with it.
+Store::Loaded RecoveringStore::noting(StoreKey const& key, Loaded done)
+{
+    if (!keeps_) {
+        return done;
+    }
+    return [this, key, done = std::move(done)](LoadResult found) {
+        if (found.status == StoreStatus::done) {
+            LockGuard const guard(lock_);
+            found.row.owner == owner() ? recent_.found(key, found.row) : recent_.let_go(key);
+        }
+        done(std::move(found));
+    };
+}
+
+void RecoveringStore::read(StoreKey key, Loaded done)
+{
+    if (!refuses(Access::own_rows, done)) {
+        store_->read(key, noting(key, std::move(done)));
+    }
+}
+
+void RecoveringStore::locate(StoreKey key, Loaded done)
+{
+    if (!refuses(Access::all, done)) {
+        store_->locate(key, noting(key, std::move(done)));
+    }
+}
+
+void RecoveringStore::claim(StoreClaim claim, Loaded done)
+{
+    if (!refuses(Access::all, done)) {
+        store_->claim(claim, noting(claim.key, std::move(done)));
+    }
+}
+
+void RecoveringStore::commit(StoreWrite write, Committed done)
+{
+    if (access_ == Access::none) {
+        return done({.fault = {recovering}});
+    }
+    if (keeps_) {
+        done = [this, write, writer = owner(),
+                done = std::move(done)](CommitResult result) mutable {
+            if (result.status == StoreStatus::done) {
+                LockGuard const guard(lock_);
+                recent_.written(std::move(write), writer);
+            }
+            done(std::move(result));
+        };
+    }
+    store_->commit(std::move(write), std::move(done));
+}
+
+void RecoveringStore::release(StoreKey key)
+{
+    {
+        LockGuard const guard(lock_);
+        recent_.let_go(key);
+    }
+    if (access_ == Access::all) {
+        store_->release(std::move(key));
+    }
+}
+
+void RecoveringStore::stay_on(std::uint64_t timeline)
+{
+    keeps_ = true;
+    store_->stay_on(timeline);
+}
+
+void RecoveringStore::age()
+{
+    LockGuard const guard(lock_);
+    recent_.age();
+}
+
+void RecoveringStore::forget()
+{
+    LockGuard const guard(lock_);
+    recent_ = {};
+}
+
+void RecoveringStore::recover(std::uint64_t timeline, std::function<void(Recovery)> done)
+{
+    access_ = Access::none;
+    // Behind all that was asked of the former server.
+    store_->list({}, 0, [this, timeline, done = std::move(done)](ListResult const&) {
+        store_->stay_on(timeline);
+        auto const progress = std::make_shared<Progress>(done);
+        RecentWrites::Rows rows;
+        {
+            LockGuard const guard(lock_);
+            rows = recent_.all();
+        }
+        for (auto& [key, row] : rows) {
+            recover_row(key, std::move(row), progress);
+        }
+    });
+}
+
+void RecoveringStore::recover_row(StoreKey const& key, RecentWrites::Row row,
+                                  std::shared_ptr<Progress> const& progress)
+{
+    store_->read(key, [this, row = std::move(row), progress](LoadResult found) {
+        if (found.status != StoreStatus::done) {
+            progress->has_failed |= !found.fault.of_row;
+            return;
+        }
+        std::optional<StoreWrite> missing = row.missing_in(found.row);
+        if (row.owner == owner()) {
+            progress->is_whole &= found.row.owner == row.owner && found.row.epoch == row.epoch &&
+                                  (missing ? missing->expect_etag + 1 : found.row.etag) >= row.etag;
+        }
+        if (missing) {
+            store_->commit(*std::move(missing), [progress](CommitResult const& result) {
+                progress->restored += result.status == StoreStatus::done ? 1 : 0;
+                // In a conflict another node has restored more.
+                progress->has_failed |=
+                    result.status > StoreStatus::conflict && !result.fault.of_row;
+            });
+        }
+    });
+}
+
+} // namespace janus::detail

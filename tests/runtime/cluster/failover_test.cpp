@@ -1,0 +1,90 @@
+// The store goes on to a standby.
+
+#include <catch2/catch.hpp>
+
+#include "sample_grains.hpp"
+
+namespace world_test {
+
+TEST_CASE("what a standby lacks is written back, also of grains that have moved", "[cluster]")
+{
+    for (int const lag : {0, 3'000}) {
+        Grains sim(1, 3);
+        REQUIRE(sim.move(1, "node-2") == "");
+        REQUIRE(sim.ask(1, 1) == "1");
+        auto const fail_over = sim.world.store().copy_to_standby();
+        REQUIRE(sim.ask(1, 2) == "2");
+        REQUIRE(sim.move(1, "node-3") == "");
+        REQUIRE(sim.ask(1, 3) == "3");
+        REQUIRE(sim.ask(2, 1) == "1"); // the standby has no row for it
+        sim.pass(janus::milliseconds(lag));
+        fail_over();
+        sim.pass(janus::seconds(15));
+        CHECK(sim.log.has("states written back"));
+        CHECK(sim.ask(1, 4) == "4");
+        CHECK(sim.ask(2, 2) == "2");
+        CHECK(sim.finish() == "");
+    }
+}
+
+TEST_CASE("changes of a large state are written back long after its snapshot", "[cluster]")
+{
+    Grains sim(2, 2);
+    for (std::int64_t caller = 1; caller <= 200; ++caller) {
+        sim.ask(1, caller << 32);
+    }
+    sim.pass(janus::seconds(130));
+    auto const fail_over = sim.world.store().copy_to_standby();
+    sim.ask(1, 1);
+    REQUIRE(sim.ask(1, 2) == "202");
+    sim.pass(janus::seconds(2));
+    fail_over();
+    sim.pass(janus::seconds(15));
+    CHECK(sim.ask(1, 3) == "203");
+}
+
+TEST_CASE("a standby that has everything stops no read and evicts nobody", "[cluster]")
+{
+    Grains sim(3, 3);
+    REQUIRE(sim.ask(1, 1) == "1");
+    sim.world.store().copy_to_standby()();
+    for (int i = 0; i < 30; ++i) {
+        REQUIRE(sim.ask(1, 0) == "1");
+        sim.pass(janus::milliseconds(100));
+    }
+    CHECK(sim.ask(1, 2) == "2");
+    CHECK(sim.count(Member::dead) == 0);
+}
+
+TEST_CASE("a member that the standby never knew still writes back", "[cluster]")
+{
+    Grains sim(4, 2);
+    auto const fail_over = sim.world.store().copy_to_standby();
+    sim.world.start_another();
+    REQUIRE(sim.world.run_until_whole());
+    REQUIRE(sim.move(1, "node-3") == "");
+    REQUIRE(sim.ask(1, 1) == "1");
+    sim.world.freeze(2, janus::seconds(4));
+    fail_over();
+    sim.pass(janus::seconds(2));
+    CHECK(sim.ask(1, 2) == "2");
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a node that comes back late overwrites nothing", "[cluster]")
+{
+    Grains sim(5, 3);
+    REQUIRE(sim.move(1, "node-2") == "");
+    auto const fail_over = sim.world.store().copy_to_standby();
+    for (std::int64_t number = 1; number <= 5; ++number) {
+        sim.ask(1, number);
+    }
+    sim.world.freeze(1, janus::seconds(200));
+    fail_over();
+    sim.pass(janus::seconds(170));
+    REQUIRE(sim.ask(1, 6) == "1");
+    sim.pass(janus::seconds(50));
+    CHECK(sim.ask(1, 7) == "2");
+}
+
+} // namespace world_test

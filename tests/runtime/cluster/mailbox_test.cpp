@@ -1,0 +1,85 @@
+// What waits for a grain, or is on its way there.
+
+#include <catch2/catch.hpp>
+
+#include "peer/peer.hpp"
+#include "sample_grains.hpp"
+
+namespace world_test {
+
+TEST_CASE("a mailbox that would outlast a drain goes along, in order", "[cluster]")
+{
+    Grains sim(1, 3);
+    REQUIRE(sim.move(1, "node-2") == "");
+    for (std::size_t const from : sim.world.living()) {
+        sim.flood(1, from, 100, 100);
+    }
+    sim.pass(janus::seconds(1));
+    sim.world.drain(1);
+    for (int i = 0; i < 50; ++i) {
+        sim.flood(1, 0, 1, 100);
+        sim.flood(1, 2, 1, 100);
+        sim.pass(janus::milliseconds(50));
+    }
+    CHECK(sim.count(Member::left) == 1);
+    CHECK(sim.ask(1, 0) == "400");
+}
+
+TEST_CASE("a node that drains passes on the answers of a mailbox that has gone along", "[cluster]")
+{
+    Grains sim(2, 3);
+    REQUIRE(sim.move(1, "node-2") == "");
+    sim.flood(1, 0, 100, 100);
+    sim.world.after(janus::seconds(1), [&] { sim.world.drain(1); });
+    CHECK(sim.ask(1, 0) == "100");
+}
+
+TEST_CASE("a request that nobody waits for any more is not begun on another node", "[cluster]")
+{
+    Grains sim(3, 2);
+    REQUIRE(sim.move(1, "node-2") == "");
+    sim.flood(1, 0, 1, 3'000);
+    CHECK(sim.world.node(0)
+              .grain<Tally>(1)
+              .ask_blocking(PortMsg::Count{1, {}}, janus::seconds(1))
+              .is_error());
+    CHECK(sim.ask(1, 0) == "1");
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a large message holds up those for its receiver, and no others", "[cluster]")
+{
+    for (bool const breaks : {false, true}) {
+        Grains sim(4, 2);
+        auto const busy = sim.on_node(1), other = sim.on_node(1);
+        auto const on_its_way = [&] { return sim.world.peers(0).all().at(2)->open().bytes >> 20; };
+        PortMsg::Load large;
+        large.cargo.text = janus::String(std::string(8 << 20, 'x'));
+        busy.tell(large);
+        CHECK(sim.world.node(0).run([&] { return ask_port(other, 1); }) == "2");
+        CHECK(on_its_way() > 4);
+        if (breaks) {
+            sim.world.network().reset();
+        }
+        CHECK(sim.world.node(0).run([&] { return ask_port(busy, 2); }) == "4");
+        CHECK(on_its_way() <= 1);
+        CHECK(sim.finish() == "");
+    }
+}
+
+TEST_CASE("grains stay away from a node that lacks what they require", "[cluster]")
+{
+    Grains sim(5, 2);
+    std::size_t const bare = sim.world.start_another({"pencil"});
+    REQUIRE(sim.world.run_until_whole());
+    for (std::int64_t key = 0; key < 30; ++key) {
+        REQUIRE(sim.ask(key, 1, bare) == "1");
+    }
+    CHECK(sim.move(1, "node-3") == "not_capable");
+    sim.world.drain(1);
+    sim.pass(janus::seconds(25));
+    CHECK(sim.hosted(0) == 30);
+    CHECK(sim.finish() == "");
+}
+
+} // namespace world_test
