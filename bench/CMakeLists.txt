@@ -20,3 +20,8 @@ add_subdirectory(actors)
 add_executable(cluster_node)
 set_target_properties(cluster_node PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 janus_add_sources(cluster_node SOURCES cluster/node.jan)
+
+# The server of net.sh.
+add_executable(net_server)
+set_target_properties(net_server PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+janus_add_sources(net_server MODULE_ROOT net SOURCES net/server.jan)

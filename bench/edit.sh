@@ -76,7 +76,7 @@ one_object() { # SIDE FILE OBJECT
 cp -r "$here/edit/go" go
 for side in "${!builds[@]}"; do
     cmake --install "${builds[$side]}" --prefix "$work/$side/janus" >log
-    cp -r "$here"/../examples/{chat,job_board} "$here"/edit/{hello,modules} "$side"
+    cp -r "$here"/../examples/job_board "$here"/edit/{chat,hello,modules} "$side"
 done
 
 printf '%-34s%21s%21s%21s\n' "" now before Go

@@ -105,7 +105,8 @@ int make_certificates(std::string const& cluster, std::string const& folder)
     }
     Identity const authority = load(folder + "/ca");
     save(new_identity("Janus node", 365, &authority,
-                      {{NID_subject_alt_name, "URI:spiffe://test/janus/" + cluster},
+                      {{NID_subject_alt_name,
+                        "DNS:localhost,IP:127.0.0.1,URI:spiffe://test/janus/" + cluster},
                        {NID_ext_key_usage, "serverAuth,clientAuth"},
                        {NID_authority_key_identifier, "keyid"}}),
          folder + "/node");

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Programs that were written for one node print the same on three.
+# Programs that were written for one node print the same on three. Those with sockets are in
+# tests/net.
 source "$(dirname "$0")/setting.sh"
-for example in kv_store game_server; do
+for example in kv_store lobby; do
     JANUS_STORE=$example.db
     for node in a b; do join_node $node $example --serve; done
     diff <($example 2>main.log) <(sed -n 's|^// expect: ||p' "$root/examples/$example/main.jan")

@@ -7,7 +7,7 @@ endif()
 
 add_test(NAME "${JANUS_TEST_PREFIX}examples/shop on three nodes"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/shop.sh" "$<TARGET_FILE:shop>")
-foreach(example counter chat kv_store game_server job_board)
+foreach(example counter kv_store lobby job_board)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/${example}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/expected_output.sh" "$<TARGET_FILE:${example}>"
             "${PROJECT_SOURCE_DIR}/examples/${example}/main.jan")

@@ -33,8 +33,10 @@ if(TARGET janus_runtime)
   target_sources(fuzz_wire PRIVATE ../runtime/wire/sample_messages.cpp)
   target_include_directories(fuzz_wire PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")
 endif()
-# Janus programs are no corpus for these; tests/runtime has their short forms.
+# Janus programs are no corpus for these; tests/runtime and tests/net have their short forms.
 if(TARGET janus_runtime AND JANUS_SANITIZE MATCHES "fuzzer")
+  janus_add_fuzz_target(sockets janus_runtime)
+  target_include_directories(fuzz_sockets PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")
   janus_add_fuzz_target(frames janus_runtime)
   target_sources(fuzz_frames PRIVATE ../runtime/cluster/workload.cpp
     ../runtime/wire/sample_messages.cpp)

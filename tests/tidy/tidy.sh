@@ -123,7 +123,9 @@ membership: values codec seams message store peer
 placement: values message actor grain peer membership
 supervision: values seams message actor grain
 files: values seams scheduler message actor task
-net: values json seams scheduler message actor task
+encoding: values scheduler message
+net: values seams scheduler message actor task transport
+http: values json encoding seams actor task net
 sim: values seams message actor store grain peer membership placement node
 node: values seams observe scheduler message actor grain supervision peer transport
 node: membership placement
@@ -133,7 +135,8 @@ program: values seams observe scheduler message actor store grain transport sim 
 public_headers='
 values: box bytes deque error hash_map list option process result set string values version
 codec: codec
-json: json
+json: json json_decode
+encoding: encoding
 seams: seams
 observe: log
 message: actor_ref mailbox reply task tracing
@@ -143,7 +146,8 @@ store: store
 grain: grain
 supervision: os_process supervisor
 files: files
-net: asio http
+net: asio net
+http: http
 node: cluster options system
 program: program testing
 everybody: actor core precompiled'
@@ -254,8 +258,8 @@ check_libraries() {
     own_files runtime-lib/include -- .hpp |
         find_in_code '^ *#include *<(fmt|tao|CLI|sqlite3)' \
             'a public header with a library its readers need not have'
-    own_files runtime-lib/src -- .hpp | grep -v '^runtime-lib/src/net/' |
-        find_in_code '^ *#include *<boost/(asio|beast)' 'Asio in a header outside of src/net'
+    own_files runtime-lib/src -- .hpp | grep -v '^runtime-lib/src/http/' |
+        find_in_code '^ *#include *<boost/(asio|beast)' 'Asio in a header outside of src/http'
 }
 
 # What makes a run unrepeatable is reached through a seam, so that the simulator can replace it.

@@ -26,14 +26,17 @@ constexpr std::array headers{
     Header{"detail/message/module_variables.hpp", " ModuleVariables node_local "},
     Header{"detail/task/as_task.hpp", " as_task "},
     Header{"detail/wire/wire_message.hpp", " wire_message "},
+    Header{"encoding.hpp", " DecodeError Url base64_* crypto_* date_* hex_* url_* uuid_* "},
     Header{"files.hpp", " Allocator Arena File IoError ProcessOutput append_file create_directory "
                         "file_exists file_size is_directory is_file list_directory next_line "
                         "open_file read_file* remove_file rename_file run write_file* "},
     Header{"grain.hpp",
            " Cache DeactivationReason OldState Persist Unknown activate deactivate grain "
            "GrainSchema grain_* key_in_namespace state_unchanged "},
-    Header{"http.hpp", " Http* http_* "},
-    Header{"json.hpp", " Json* json_* to_json "},
+    Header{"http.hpp", " Handling Http* http_* "},
+    Header{"json.hpp", " Json* json_parse json_pretty json_stringify to_json "},
+    Header{"json_decode.hpp", " json_decode "},
+    Header{"net.hpp", " Net* net_* "},
     Header{"nursery.hpp", " Nursery* SpawnedTask open_nursery spawn_sharing_task spawn_task "},
     Header{"os_process.hpp", " OsOutput OsProcess os_process "},
     Header{"program.hpp", " NotSimulable first_value run_program "},

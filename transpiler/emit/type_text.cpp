@@ -194,6 +194,23 @@ std::string wire_fact(cpp::DataType const& type)
            type.template_arguments + ">();\n";
 }
 
+/// The fields that JSON may leave out.
+std::string defaults_fact(cpp::DataType const& type)
+{
+    std::vector<std::string> names;
+    auto const add = [&](std::string const& prefix, std::vector<cpp::Field> const& fields) {
+        for (cpp::Field const& field : fields)
+            if (field.has_default)
+                names.push_back(quoted_name(prefix + field.stored_name));
+    };
+    add("", type.fields);
+    for (cpp::Case const& one : type.cases)
+        add(one.stored_name + ".", one.fields);
+    return names.empty()
+               ? ""
+               : list_text("static constexpr std::string_view defaults[]{", names, "};", 4);
+}
+
 std::string facts_of(cpp::DataType const& type)
 {
     std::string facts = type.error ? "static constexpr bool is_error = true;\n" : "";
@@ -217,7 +234,7 @@ std::string facts_of(cpp::DataType const& type)
                                count + "> cases{{",
                            items, "}};", 4);
     }
-    return facts;
+    return facts + defaults_fact(type);
 }
 
 } // namespace

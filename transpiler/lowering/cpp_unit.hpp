@@ -24,6 +24,7 @@ struct Field {
     bool session = false;       // kept in memory while its grain sleeps
     std::string made_by = {};   // a static function of the type, which `initial` calls
     bool local = false;         // a function: part of the value, but without a stored form
+    bool has_default = false;   // that the program wrote
 };
 
 struct Function {

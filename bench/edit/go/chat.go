@@ -1,4 +1,4 @@
-// examples/chat with goroutines, for the time it takes to build.
+// ../chat with goroutines, for the time it takes to build.
 package main
 
 import (

@@ -14,10 +14,12 @@
 #include <janus/detail/task/as_task.hpp>
 #include <janus/detail/task/nursery_result.hpp>
 #include <janus/detail/task/spawned_task.hpp>
+#include <janus/encoding.hpp>
 #include <janus/files.hpp>
 #include <janus/grain.hpp>
 #include <janus/http.hpp>
 #include <janus/json.hpp>
+#include <janus/json_decode.hpp>
 #include <janus/nursery.hpp>
 #include <janus/os_process.hpp>
 #include <janus/program.hpp>

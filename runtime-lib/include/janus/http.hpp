@@ -1,70 +1,20 @@
 #pragma once
-// HTTP: Janus's `std.net.http`, a small client and server for HTTP/1.1 without encryption. The
-// network is served by one thread of its own; what waits for it is awaited and holds no worker.
-// Awaited in an actor or in `main`; in a simulation every call fails with `not_simulable`.
+// HTTP/1.1 and WebSocket, client and server: Janus's `std.net.http`; see docs/net.md. What waits
+// holds no worker, and is awaited in an actor, a task or `main`. Times are in milliseconds.
 
-#include <array>
-#include <cstdint>
-#include <memory>
-#include <string_view>
-
-#include <boost/core/nvp.hpp>
-
-#include <janus/error.hpp>
 #include <janus/hash_map.hpp>
 #include <janus/json.hpp>
-#include <janus/option.hpp>
-#include <janus/result.hpp>
-#include <janus/string.hpp>
-#include <janus/task.hpp>
-#include <janus/values/function.hpp>
-#include <janus/values/type_info.hpp>
-#include <janus/values/variant.hpp>
+#include <janus/net.hpp>
 
 namespace janus {
 
-struct HttpError {
-#define JANUS_PLAIN_CASE(Name)                                         \
-    struct Name {                                                      \
-        friend bool operator==(Name const&, Name const&) = default;    \
-        template <class Archive> void serialize(Archive&, unsigned) {} \
-    }
-    JANUS_PLAIN_CASE(BadUrl);
-    JANUS_PLAIN_CASE(Unreachable);
-    JANUS_PLAIN_CASE(Timeout);
-    JANUS_PLAIN_CASE(AddressInUse);
-    JANUS_PLAIN_CASE(not_simulable);
-#undef JANUS_PLAIN_CASE
-    struct Failed {
-        String message;
-        friend bool operator==(Failed const&, Failed const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive& boost::serialization::make_nvp("message", message);
-        }
-    };
-    enum class Case : std::uint8_t {
-        BadUrl,
-        Unreachable,
-        Timeout,
-        AddressInUse,
-        not_simulable,
-        Failed
-    };
+using HttpError = NetError;
 
-    Variant<BadUrl, Unreachable, Timeout, AddressInUse, not_simulable, Failed> value;
-
-    friend bool operator==(HttpError const&, HttpError const&) = default;
-};
-
-template <> struct type_info<HttpError> {
-    static constexpr std::string_view name = "HttpError";
-    static constexpr bool is_error = true;
-    static constexpr std::array<std::string_view, 6> cases{
-        "BadUrl", "Unreachable", "Timeout", "AddressInUse", "not_simulable", "Failed"};
-};
-
-template <class T = void> using HttpTask = Task<Result<T, HttpError>>;
+namespace detail {
+class BodyWriter;
+class ClientExchange;
+struct HttpSequel;
+} // namespace detail
 
 // Names of headers are in lower case.
 struct HttpRequest {
@@ -73,9 +23,18 @@ struct HttpRequest {
     String query; // what follows it, as sent
     HashMap<String, String> headers;
     String body;
+    String client = {}; // its address
 
     // In any spelling of its name; null if it was not sent.
     Option<String> header(String const& name) const { return headers.get(name.to_lower()); }
+    String address() const { return client; }
+    // All decoded. Of the path, without empty ones.
+    List<String> segments() const;
+    HashMap<String, String> params() const;
+    Option<String> param(String const& name) const { return params().get(name); }
+    // Of the body, URL-encoded or multipart.
+    HashMap<String, String> form() const;
+    Option<String> cookie(String const& name) const;
 
     friend bool operator==(HttpRequest const&, HttpRequest const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -92,9 +51,17 @@ struct HttpResponse {
     std::int64_t status = 200;
     HashMap<String, String> headers;
     String body;
+    List<String> set_cookies = {}; // each needs a line of its own
+    std::shared_ptr<detail::HttpSequel const> sequel =
+        {}; // in place of the body; stays on its node
 
     // In any spelling of its name; null if it was not sent.
     Option<String> header(String const& name) const { return headers.get(name.to_lower()); }
+    HttpResponse with_header(String const& name, String const& value) const;
+    // The value is percent-encoded; `attributes` are taken as they are.
+    HttpResponse with_cookie(String const& name, String const& value,
+                             String const& attributes) const;
+    Option<String> cookie(String const& name) const;
 
     friend bool operator==(HttpResponse const&, HttpResponse const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -115,6 +82,15 @@ template <> struct type_info<HttpResponse> {
 // One that fails or panics answers 500; the log says why.
 using HttpHandler = Function<Task<Result<HttpResponse, Error>>(HttpRequest)>;
 
+// A handler that shares no variable with anybody may run on all workers at once.
+enum class Handling : std::uint8_t { in_turns, in_parallel };
+
+struct HttpLimits {
+    std::int64_t max_head = 8 * 1024;         // more bytes are answered with 431
+    std::int64_t max_body = 16 * 1024 * 1024; // with 413
+    std::int64_t timeout = 30'000;            // for a head, or 64 KiB of a body; with 408
+};
+
 // A listening server; a handle, copies are the same server. It stops listening when the last copy
 // is gone.
 class HttpServer {
@@ -122,19 +98,16 @@ public:
     HttpServer() = default;
 
     std::int64_t port() const;
-    // Answers requests until the server is stopped and every answer is sent. The handler is called
-    // for several requests at a time: while one waits, others go on, in turn with whoever serves.
-    // Told to give up, the server takes no more requests and finishes those it has, for as long as
-    // an actor may take to stop.
-    HttpTask<> serve(HttpHandler handler) const;
-    // Requests that have come in are still answered.
+    // Answers requests until the server is stopped and every answer is sent. Each connection has a
+    // task, by default one that takes turns with whoever serves. Told to give up, it finishes the
+    // requests it has, for as long as an actor may take to stop, and leaves the connections to the
+    // next one who serves.
+    NetTask<> serve(HttpHandler handler, Handling handling = {}) const;
+    // Requests that have come in are still answered, and sockets stay open.
     void stop() const;
 
     String to_text() const;
-    friend bool operator==(HttpServer const& a, HttpServer const& b)
-    {
-        return a.state_ == b.state_;
-    }
+    friend bool operator==(HttpServer const&, HttpServer const&) = default;
 
     // Of the implementation.
     struct State;
@@ -144,22 +117,90 @@ private:
     std::shared_ptr<State> state_;
 };
 
-// `url` is http://host[:port][/path]; times are in milliseconds.
-HttpTask<HttpResponse> http_get(String url, std::int64_t timeout);
-HttpTask<HttpResponse> http_post(String url, String body, String content_type,
-                                 std::int64_t timeout);
-HttpTask<HttpResponse> http_request(String method, String url, HashMap<String, String> headers,
-                                    String body, std::int64_t timeout);
+// Port 0 takes any free one.
+NetTask<HttpServer> http_listen(std::int64_t port, String address,
+                                std::int64_t max_head = HttpLimits().max_head,
+                                std::int64_t max_body = HttpLimits().max_body,
+                                std::int64_t timeout = HttpLimits().timeout, String tls = {},
+                                std::int64_t max_connections = default_max_connections);
+// listen and serve in one, on all addresses.
+NetTask<> http_serve(std::int64_t port, HttpHandler handler,
+                     std::int64_t max_head = HttpLimits().max_head,
+                     std::int64_t max_body = HttpLimits().max_body,
+                     std::int64_t timeout = HttpLimits().timeout, String tls = {},
+                     std::int64_t max_connections = default_max_connections,
+                     Handling handling = {});
 
-// Port 0 takes any free one. A head or a body of more bytes than these is answered with 431 or 413,
-// a client that takes longer than `timeout` (milliseconds) for a head or 64 KiB of a body with 408.
-HttpTask<HttpServer> http_listen(std::int64_t port, String address,
-                                 std::int64_t max_head = 8 * 1024,
-                                 std::int64_t max_body = 16 * 1024 * 1024,
-                                 std::int64_t timeout = 30'000);
-// listen and serve in one.
-HttpTask<> http_serve(std::int64_t port, HttpHandler handler, std::int64_t max_head = 8 * 1024,
-                      std::int64_t max_body = 16 * 1024 * 1024, std::int64_t timeout = 30'000);
+// The body of an answer that is being sent. One writes at a time.
+class HttpBody {
+public:
+    HttpBody() = default;
+    explicit HttpBody(std::shared_ptr<detail::BodyWriter> writer) : writer_(std::move(writer)) {}
+
+    // Until the network has taken it. Fails if the client is gone, or the answer over.
+    NetTask<> write(String const& part) const;
+
+    String to_text() const { return "Body"; }
+    friend bool operator==(HttpBody const&, HttpBody const&) = default;
+
+private:
+    std::shared_ptr<detail::BodyWriter> writer_;
+};
+using HttpProducer = Function<Task<Result<void, Error>>(HttpBody)>;
+
+// If `produce` fails the connection is cut, so that no client takes a part for the whole.
+HttpResponse http_stream(HttpProducer produce, String const& content_type, std::int64_t status);
+// The connection becomes a socket, whose messages are server-sent events.
+HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox);
+// Likewise a WebSocket, or the refusal of a request that is no handshake, or comes from a page of
+// another site than this one and `origins`.
+HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
+                            List<String> const& protocols = {}, List<String> const& origins = {},
+                            bool compress = false, NetSlow slow = {},
+                            std::int64_t outbox = default_outbox,
+                            std::int64_t max_message = default_max_message,
+                            std::int64_t idle = 60'000);
+// The file below the folder that the path names behind `prefix`.
+Task<HttpResponse> http_files(String folder, HttpRequest request, String prefix);
+HttpResponse http_redirect(String const& location, std::int64_t status);
+
+// `timeout` is for all of it. `tls` counts for https only.
+NetTask<HttpResponse> http_get(String url, std::int64_t timeout, String tls = "system");
+NetTask<HttpResponse> http_post(String url, String body, String content_type, std::int64_t timeout,
+                                String tls = "system");
+NetTask<HttpResponse> http_request(String method, String url, HashMap<String, String> headers,
+                                   String body, std::int64_t timeout, String tls = "system",
+                                   std::int64_t redirects = 10);
+
+// A request whose body and answer go in parts; a handle. One uses it at a time, in this order.
+class HttpCall {
+public:
+    HttpCall() = default;
+    explicit HttpCall(std::shared_ptr<detail::ClientExchange> exchange)
+        : exchange_(std::move(exchange))
+    {}
+
+    NetTask<> write(String const& part) const;
+    // Ends the request. The answer has no body.
+    NetTask<HttpResponse> response() const;
+    // Null at the end.
+    NetTask<Option<String>> read() const;
+
+    String to_text() const { return "Call"; }
+    friend bool operator==(HttpCall const&, HttpCall const&) = default;
+
+private:
+    std::shared_ptr<detail::ClientExchange> exchange_;
+};
+// `timeout` is for each step. It follows no redirect.
+NetTask<HttpCall> http_open(String method, String url, HashMap<String, String> headers,
+                            std::int64_t timeout, String tls);
+
+// A WebSocket to ws://… or wss://….
+NetTask<NetSocket> http_connect(String url, NetAccept accept, List<String> protocols,
+                                HashMap<String, String> headers, bool compress, String tls,
+                                NetSlow slow, std::int64_t outbox, std::int64_t max_message,
+                                std::int64_t idle, std::int64_t timeout);
 
 HttpResponse http_response(std::int64_t status, String const& body, String const& content_type);
 

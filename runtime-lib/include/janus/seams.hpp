@@ -122,7 +122,8 @@ struct Seams {
     Output* output = nullptr;
     detail::FileSystem* files = nullptr;
     Stores* stores = nullptr;
-    detail::Net* net = nullptr; // to other nodes
+    detail::Net* net = nullptr;     // to other nodes
+    detail::Net* sockets = nullptr; // of `std.net`
 };
 
 } // namespace janus

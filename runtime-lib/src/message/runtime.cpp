@@ -22,7 +22,7 @@ constexpr std::uint32_t kept_cells = 256; // free ones that a worker keeps for i
 } // namespace
 
 Runtime::Runtime(Settings const& settings, ActorLife& life)
-    : Scheduler(settings), life_(life),
+    : Scheduler(settings), sockets(settings.seams.sockets), life_(life),
       random_(settings.seams.random != nullptr ? settings.seams.random : &real_random_),
       tracer_(settings.seams.tracer), faults_(settings.seams.faults),
       output_(settings.seams.output != nullptr ? *settings.seams.output : process_output()),

@@ -110,6 +110,7 @@ public:
     // Started by its first user, under the lock: most programs need neither it nor its code.
     std::shared_ptr<NodeNetwork> network;
     Lock network_lock;
+    Net* const sockets; // null: the real ones
 
     NodeVariables variables;
     // Of `main` and of everybody else who uses module-level variables.

@@ -37,7 +37,7 @@ AdminServer::AdminServer(Net& net, std::string const& address, Runtime& runtime,
         runtime_.metrics.count(counter, {}, 0);
     }
     std::string const bound =
-        net.listen(address, [this](auto stream) { accept(std::move(stream)); });
+        net.listen(address, [this](auto stream) { stream ? accept(std::move(stream)) : void(); });
     runtime_.log().write(LogLevel::info, "cluster: health and metrics are at http://" + bound);
 }
 

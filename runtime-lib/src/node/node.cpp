@@ -6,6 +6,7 @@
 #include "actor/lazy_backtraces.hpp"
 #include "actor/life.hpp"
 #include "actor/name_registry.hpp"
+#include "message/node_network.hpp"
 #include "node/cluster_member.hpp"
 #include "node/stop_actors.hpp"
 #include "observe/output_log.hpp"
@@ -42,6 +43,16 @@ Runtime::Settings settings_from(Options const& options, Seams seams, Log* own_lo
     return settings;
 }
 
+void tell_network(Runtime& runtime, void (NodeNetwork::*step)())
+{
+    runtime.network_lock.lock();
+    auto const network = runtime.network;
+    runtime.network_lock.unlock();
+    if (network != nullptr) {
+        (*network.*step)();
+    }
+}
+
 } // namespace
 
 Node::Node(Options options, Seams seams)
@@ -65,6 +76,7 @@ Node::~Node()
 {
     interrupts_.reset();
     stop();
+    tell_network(*runtime_, &NodeNetwork::stop);
     if (runtime_->has_lost_threads()) {
         // They may still use all of it.
         static_cast<void>(grains_.release());
@@ -103,6 +115,7 @@ void Node::stop_program()
         return;
     }
     runtime_->begin_stopping();
+    tell_network(*runtime_, &NodeNetwork::close_sockets);
     stop_actors(*runtime_);
     if (cluster_) { // their last messages may still be looking for their grains
         wait_until([this] { return runtime_->is_idle(); }, options_.shutdown.millis());

@@ -22,8 +22,9 @@ Peers::Peers(Runtime& runtime, Net& net, std::string cluster)
 
 std::string Peers::listen(std::string const& address)
 {
-    return net_.listen(address,
-                       [this](std::unique_ptr<Stream> stream) { accept(std::move(stream)); });
+    return net_.listen(address, [this](std::unique_ptr<Stream> stream) {
+        stream ? accept(std::move(stream)) : void();
+    });
 }
 
 void Peers::begin_as(NodeId self)

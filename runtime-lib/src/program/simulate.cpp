@@ -244,7 +244,7 @@ void describe_simulation(CLI::App& app, SimSettings& settings)
         ->group(group);
     app.add_option("--faults", settings.faults,
                    "all, none, or some of yield,wake,late,sleep,store,refuse,net,crash,freeze,"
-                   "move,drain,partition,failover (none)")
+                   "move,drain,partition,failover,hangup (none)")
         ->type_name("KINDS")
         ->check([](std::string const& text) { return FaultKinds::problem_with(text); })
         ->group(group);

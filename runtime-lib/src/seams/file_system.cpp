@@ -90,6 +90,29 @@ public:
         }
     }
 
+    Result<std::string, IoError> read_part(std::string const& path, std::int64_t offset,
+                                           std::size_t size) override
+    {
+        Descriptor const file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+        std::string part(size, '\0');
+        ssize_t const count = file.fd() < 0 ? -1 : ::pread(file.fd(), part.data(), size, offset);
+        if (count < 0) {
+            return last_error();
+        }
+        part.resize(static_cast<std::size_t>(count));
+        return part;
+    }
+
+    std::uint64_t version(std::string const& path) override
+    {
+        struct stat status {};
+        if (::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) {
+            return 0;
+        }
+        return static_cast<std::uint64_t>(status.st_mtim.tv_sec) << 30 |
+               static_cast<std::uint64_t>(status.st_mtim.tv_nsec) | 1;
+    }
+
     Result<void, IoError> write(std::string const& path, std::string_view content,
                                 bool append) override
     {

@@ -75,6 +75,22 @@ Result<std::string, IoError> MemoryFileSystem::read(std::string const& path)
     return entries_[normal(path)].content;
 }
 
+Result<std::string, IoError> MemoryFileSystem::read_part(std::string const& path,
+                                                         std::int64_t offset, std::size_t size)
+{
+    auto whole = read(path);
+    if (whole.is_ok()) {
+        return whole->substr(std::min(static_cast<std::size_t>(offset), whole->size()), size);
+    }
+    return whole;
+}
+
+std::uint64_t MemoryFileSystem::version(std::string const& path)
+{
+    auto const whole = read(path);
+    return whole.is_ok() ? std::hash<std::string>()(*whole) | 1 : 0;
+}
+
 Result<void, IoError> MemoryFileSystem::write(std::string const& path, std::string_view content,
                                               bool append)
 {

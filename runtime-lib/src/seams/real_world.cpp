@@ -4,6 +4,7 @@
 #include <ctime>
 #include <thread>
 
+#include <sched.h>
 #include <sys/random.h>
 
 namespace janus::detail {
@@ -62,6 +63,9 @@ std::uint64_t RealRandom::next() noexcept
 
 unsigned processor_count() noexcept
 {
+    if (cpu_set_t allowed; ::sched_getaffinity(0, sizeof allowed, &allowed) == 0) {
+        return static_cast<unsigned>(CPU_COUNT(&allowed));
+    }
     unsigned const count = std::thread::hardware_concurrency();
     return count == 0 ? 1 : count;
 }

@@ -12,7 +12,7 @@ struct Word {
     bool is_in_all = true;
 };
 
-constexpr std::array<Word, 13> words{{{"yield", &FaultKinds::yield},
+constexpr std::array<Word, 14> words{{{"yield", &FaultKinds::yield},
                                       {"wake", &FaultKinds::wake},
                                       {"late", &FaultKinds::late},
                                       {"sleep", &FaultKinds::sleep},
@@ -24,7 +24,8 @@ constexpr std::array<Word, 13> words{{{"yield", &FaultKinds::yield},
                                       {"move", &FaultKinds::move},
                                       {"drain", &FaultKinds::drain, false},
                                       {"partition", &FaultKinds::partition, false},
-                                      {"failover", &FaultKinds::failover, false}}};
+                                      {"failover", &FaultKinds::failover, false},
+                                      {"hangup", &FaultKinds::hangup, false}}};
 
 // Small seeds that follow each other make much the same first numbers; these do not.
 std::uint64_t scattered(std::uint64_t seed)

@@ -33,12 +33,14 @@ struct FaultKinds {
     bool drain = false;     // nodes leave in order, and others come
     bool partition = false; // for so long that nodes are declared dead; also from the store
     bool failover = false;  // the store goes on to a standby that lacks its last writes
+    bool hangup = false;    // connections of `std.net` are reset
     // For tests of the simulator: a bug that strikes now and then, whatever the seed.
     std::optional<Faults::Site> planted;
     bool always = false;
 
     // `all`, `none` or some of the words with commas between. `all` leaves out
-    // `refuse`, `crash`, `drain`, `partition` and `failover`, which a program must expect.
+    // `refuse`, `crash`, `drain`, `partition`, `hangup` and `failover`, which a program must
+    // expect.
     static FaultKinds named(std::string_view list);
     // Empty if the list can be read.
     static std::string problem_with(std::string_view list);

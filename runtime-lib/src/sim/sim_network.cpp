@@ -17,6 +17,9 @@ public:
         --network_.open_streams_;
         in_->reader = nullptr;
         in_->waiting.clear();
+        in_->is_unread = true;
+        network_.tell_sent(in_);
+        out_->all_sent = nullptr;
         network_.end(out_);
     }
 
@@ -24,9 +27,24 @@ public:
     {
         in_->reader = std::move(received);
         auto const in = in_; // the reader may close this stream
-        network_.deliver(*in);
+        network_.deliver(in);
     }
     void write(std::string_view bytes) override { network_.write(out_, bytes); }
+    void pause_reading(bool is_paused) override
+    {
+        in_->is_paused = is_paused;
+        network_.deliver_soon(in_);
+    }
+    std::size_t unsent() override { return out_->unsent(); }
+    void on_sent(std::function<void()> sent) override { out_->all_sent = std::move(sent); }
+    void finish() override { network_.end(out_); }
+    void abort() override
+    {
+        network_.reset(in_);
+        network_.reset(out_);
+    }
+    std::string failure() override { return in_->broken ? "Connection reset by peer" : ""; }
+    std::string other_address() override { return "127.0.0.1:0"; }
 
 private:
     SimNetwork& network_;
@@ -40,12 +58,23 @@ public:
 
     std::string listen(std::string const& address, Accepted accepted) override
     {
-        network_.listeners_.insert_or_assign(address, std::pair{node_, std::move(accepted)});
-        return address;
+        std::string const bound = address.ends_with(":0")
+                                      ? ':' + std::to_string(++network_.last_port_)
+                                      : place_of(address);
+        auto& listener = network_.listeners_[bound];
+        if (listener.second) {
+            throw AddressInUse(address);
+        }
+        listener = {node_, std::move(accepted)};
+        return bound;
+    }
+    void stop_listening(std::string const& address) override
+    {
+        network_.listeners_[address].second = nullptr;
     }
     void connect(std::string const& address, Net::Connected connected) override
     {
-        network_.connect(node_, address, std::move(connected));
+        network_.connect(node_, place_of(address), std::move(connected));
     }
     void after(std::int64_t milliseconds, std::function<void()> call) override
     {
@@ -55,6 +84,12 @@ public:
     void stop() override { network_.close(node_, false); }
 
 private:
+    // Every host is this world, so only the port counts.
+    static std::string place_of(std::string const& address)
+    {
+        return address.substr(address.rfind(':') == address.npos ? 0 : address.rfind(':'));
+    }
+
     SimNetwork& network_;
     std::size_t const node_;
 };
@@ -86,11 +121,16 @@ void SimNetwork::connect(std::size_t from, std::string const& address, Net::Conn
     }
     auto const there = std::make_shared<Pipe>(Pipe{from, to});
     auto const back = std::make_shared<Pipe>(Pipe{to, from});
+    there->back = back;
+    back->back = there;
     std::erase_if(pipes_, [](auto const& pipe) { return pipe.expired(); });
     pipes_.push_back(there);
     pipes_.push_back(back);
     timeline_.at(timeline_.now() + delay(), to, [this, address, there, back] {
-        listeners_.at(address).second(std::make_unique<SimStream>(*this, there, back));
+        auto stream = std::make_unique<SimStream>(*this, there, back);
+        if (Net::Accepted const accepted = listeners_.at(address).second) {
+            accepted(std::move(stream));
+        }
     });
     answer(
         std::make_shared<std::unique_ptr<Stream>>(std::make_unique<SimStream>(*this, back, there)));
@@ -98,6 +138,13 @@ void SimNetwork::connect(std::size_t from, std::string const& address, Net::Conn
 
 void SimNetwork::write(std::shared_ptr<Pipe> const& pipe, std::string_view bytes)
 {
+    if (stalls && random_.next() % 16 == 0) {
+        pipe->last_due = std::max(pipe->last_due, timeline_.now() + 500'000'000);
+    }
+    if (auto const back = pipe->back.lock(); hangs_up && back && random_.next() % 16 == 0) {
+        reset(pipe);
+        reset(back);
+    }
     while (!bytes.empty() && !pipe->ended) {
         std::size_t const size =
             random_.next() % 4 == 0 ? 1 + random_.next() % bytes.size() : bytes.size();
@@ -118,23 +165,45 @@ void SimNetwork::end(std::shared_ptr<Pipe> const& pipe)
 
 void SimNetwork::send(std::shared_ptr<Pipe> const& pipe, std::string piece)
 {
+    pipe->under_way += piece.size();
     pipe->last_due = std::max(pipe->last_due, timeline_.now() + delay());
     timeline_.at(pipe->last_due, pipe->to, [this, pipe, piece = std::move(piece)] {
-        if (!pipe->broken || piece.empty()) {
+        if (!pipe->is_unread && (!pipe->broken || piece.empty())) {
             pipe->waiting.push_back(piece);
-            deliver(*pipe);
+            deliver(pipe);
         }
     });
 }
 
-void SimNetwork::deliver(Pipe& pipe)
+void SimNetwork::deliver(std::shared_ptr<Pipe> const& pipe)
 {
-    while (pipe.reader && !pipe.waiting.empty() && passes(pipe.from, pipe.to)) {
-        std::string const piece = std::move(pipe.waiting.front());
-        pipe.waiting.erase(pipe.waiting.begin());
+    while (pipe->reader && !pipe->is_paused && !pipe->waiting.empty() &&
+           passes(pipe->from, pipe->to)) {
+        std::string const piece = std::move(pipe->waiting.front());
+        pipe->waiting.erase(pipe->waiting.begin());
+        if (pipe->unsent() != 0) {
+            tell_sent(pipe);
+        }
+        pipe->under_way -= piece.size();
         // The reader may close the stream, and with it end itself.
-        auto const reader = pipe.reader;
+        auto const reader = pipe->reader;
         reader(piece);
+    }
+}
+
+void SimNetwork::deliver_soon(std::shared_ptr<Pipe> const& pipe)
+{
+    timeline_.at(timeline_.now(), pipe->to, [this, pipe] { deliver(pipe); });
+}
+
+void SimNetwork::tell_sent(std::shared_ptr<Pipe> const& pipe)
+{
+    if (pipe->all_sent) {
+        timeline_.at(timeline_.now(), pipe->from, [pipe] {
+            if (auto const tell = pipe->all_sent; tell && pipe->unsent() == 0) {
+                tell();
+            }
+        });
     }
 }
 
@@ -144,7 +213,7 @@ void SimNetwork::heal(std::size_t from)
                   [from](auto link) { return from == Timeline::nobody || link.first == from; });
     for (std::weak_ptr<Pipe> const& each : pipes_) {
         if (std::shared_ptr<Pipe> const pipe = each.lock()) {
-            timeline_.at(timeline_.now(), pipe->to, [this, pipe] { deliver(*pipe); });
+            deliver_soon(pipe);
         }
     }
 }
@@ -153,10 +222,16 @@ void SimNetwork::reset()
 {
     for (std::weak_ptr<Pipe> const& each : pipes_) {
         if (std::shared_ptr<Pipe> const pipe = each.lock()) {
-            pipe->broken = true;
-            end(pipe);
+            reset(pipe);
         }
     }
+}
+
+void SimNetwork::reset(std::shared_ptr<Pipe> const& pipe)
+{
+    pipe->broken = true;
+    end(pipe);
+    tell_sent(pipe);
 }
 
 void SimNetwork::close(std::size_t node, bool is_silent)

@@ -38,6 +38,7 @@ struct World::Machine {
     MemoryFileSystem files;
     std::unique_ptr<Stores> stores;
     std::unique_ptr<Net> net;
+    std::unique_ptr<Net> sockets;
     std::unique_ptr<ActorSystem> system; // null once it has crashed
     ClusterMember* member = nullptr;
 
@@ -53,8 +54,10 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
     : seed_(seed), settings_(std::move(settings)), log_(log), output_(output), clock_(clock),
       executor_(clock, seed, settings_.faults, settings_.limits, &events),
       timeline_(executor_.timeline()), network_(timeline_, mixed(seed + 0x7E7)),
-      store_(timeline_, mixed(seed + 0x570))
+      sockets_(timeline_, mixed(seed + 0x50C)), store_(timeline_, mixed(seed + 0x570))
 {
+    sockets_.stalls = settings_.faults.chosen_by(seed).net;
+    sockets_.hangs_up = settings_.faults.chosen_by(seed).hangup;
     store_.violated = [this](std::string what) { note(std::move(what)); };
     store_.exchanged = [this] { check_members(); };
     store_.failing_exchange = settings_.failing_exchange;
@@ -89,9 +92,10 @@ std::size_t World::start_another(List<String> offers)
         options.cluster.name = "sim";
         options.cluster.node = options.cluster.listen = "node-" + std::to_string(number + 1);
     }
+    made.sockets = sockets_.open(number);
     made.system = std::make_unique<ActorSystem>(
         options, Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults, &output_,
-                       &made.files, made.stores.get(), made.net.get()});
+                       &made.files, made.stores.get(), made.net.get(), made.sockets.get()});
     executor_.add(made.system->runtime());
     if (settings_.nodes > 1) {
         made.member = &made.system->node().join(made.clock);

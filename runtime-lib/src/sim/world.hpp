@@ -67,6 +67,7 @@ public:
     // Ends all cuts and freezes.
     void heal();
     SimNetwork& network() noexcept { return network_; }
+    SimNetwork& sockets() noexcept { return sockets_; }
     ModelStore& store() noexcept { return store_; }
 
     // Heals everything, and stops the nodes in an orderly way, the first one first.
@@ -95,6 +96,7 @@ private:
     SimExecutor executor_;
     Timeline& timeline_;
     SimNetwork network_;
+    SimNetwork sockets_;
     ModelStore store_;
     std::string violation_;
     std::vector<std::unique_ptr<Machine>> nodes_;

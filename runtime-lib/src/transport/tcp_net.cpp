@@ -1,6 +1,6 @@
 #include "transport/tcp_net.hpp"
 
-#include <list>
+#include <map>
 #include <optional>
 
 #include <boost/asio/connect.hpp>
@@ -26,28 +26,35 @@ namespace asio = boost::asio;
 using asio::ip::tcp;
 using boost::system::error_code;
 
-std::string joined_address(std::string const& host, std::string const& port)
+std::string text_of(tcp::endpoint const& at)
 {
-    return (host.find(':') == host.npos ? host : '[' + host + ']') + ':' + port;
+    std::string const host = at.address().to_string();
+    bool const is_mapped = at.address().is_v6() && at.address().to_v6().is_v4_mapped();
+    return joined_address(is_mapped ? host.substr(host.rfind(':') + 1) : host,
+                          std::to_string(at.port()));
 }
 
 // Shared by a stream and the operations under way; the last of them closes it.
-class Connection : public std::enable_shared_from_this<Connection> {
+class TcpConnection : public std::enable_shared_from_this<TcpConnection> {
 public:
-    explicit Connection(tcp::socket socket)
+    TcpConnection(tcp::socket socket, Partners partners)
         : socket_(std::move(socket)), handle_(socket_.native_handle())
     {
-        // Else a path that has died holds unconfirmed bytes for a quarter of an hour.
-        int const patience = 10'000, on = 1; // milliseconds
-        ::setsockopt(handle_, IPPROTO_TCP, TCP_USER_TIMEOUT, &patience, sizeof patience);
-        ::setsockopt(handle_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+        if (partners == Partners::nodes) {
+            lose_patience();
+        } else { // a client may read slowly, but its machine must be there
+            set(SOL_SOCKET, SO_KEEPALIVE, 1);
+            set(IPPROTO_TCP, TCP_KEEPIDLE, 60);
+            set(IPPROTO_TCP, TCP_KEEPINTVL, 10);
+        }
+        set(IPPROTO_TCP, TCP_NODELAY, 1);
         ::fcntl(handle_, F_SETFD, FD_CLOEXEC);
     }
 
     void read(Stream::Received received)
     {
         received_ = std::move(received);
-        on_its_thread(&Connection::read_next);
+        on_its_thread(&TcpConnection::read_next);
     }
 
     void write(std::string_view bytes)
@@ -56,7 +63,7 @@ public:
         if (unsent_.empty()) {
             bytes.remove_prefix(send(bytes));
             if (!bytes.empty()) {
-                on_its_thread(&Connection::write_rest);
+                on_its_thread(&TcpConnection::write_rest);
             }
         }
         unsent_ += bytes;
@@ -65,12 +72,12 @@ public:
     // The mark keeps the network's thread asleep meanwhile.
     bool poll(std::function<bool()> const& goes_on)
     {
-        set_low_water_mark(4'096);
+        set(SOL_SOCKET, SO_RCVLOWAT, 4'096);
         bool has_come = false;
         while (!has_come && goes_on()) {
             has_come = receive();
         }
-        set_low_water_mark(1);
+        set(SOL_SOCKET, SO_RCVLOWAT, 1);
         return receive() || has_come;
     }
 
@@ -78,11 +85,60 @@ public:
     void close()
     {
         is_closed_.store(true, std::memory_order_release);
+        lose_patience();
         ::shutdown(handle_, SHUT_RD);
     }
 
+    void pause_reading(bool is_paused)
+    {
+        LockGuard const guard(lock_);
+        is_paused_ = is_paused;
+        if (!is_paused && std::exchange(rests_, false)) {
+            on_its_thread(&TcpConnection::read_next);
+        }
+    }
+
+    std::size_t unsent()
+    {
+        LockGuard const guard(lock_);
+        return unsent_.size() - sent_;
+    }
+
+    void finish()
+    {
+        LockGuard const guard(lock_);
+        finishes_ = true;
+        if (unsent_.empty()) {
+            ::shutdown(handle_, SHUT_WR);
+        }
+    }
+
+    // Connecting to nothing sends a reset at once, and leaves the handle to those who wait on it.
+    void abort()
+    {
+        sockaddr const nothing{AF_UNSPEC, {}};
+        static_cast<void>(::connect(handle_, &nothing, sizeof nothing));
+    }
+
+    std::string other_address()
+    {
+        error_code ignored;
+        return text_of(socket_.remote_endpoint(ignored));
+    }
+
+    std::function<void()> all_sent;
+    std::atomic<int> error{0};
+
 private:
-    void on_its_thread(void (Connection::*step)())
+    void set(int level, int option, int value)
+    {
+        ::setsockopt(handle_, level, option, &value, sizeof value);
+    }
+
+    // Else a path that has died holds unconfirmed bytes for a quarter of an hour.
+    void lose_patience() { set(IPPROTO_TCP, TCP_USER_TIMEOUT, 10'000); }
+
+    void on_its_thread(void (TcpConnection::*step)())
     {
         asio::post(socket_.get_executor(), [self = shared_from_this(), step] { (*self.*step)(); });
     }
@@ -90,7 +146,9 @@ private:
     void read_next()
     {
         receive();
-        if (!is_closed_.load(std::memory_order_acquire)) {
+        LockGuard const guard(lock_);
+        rests_ = is_paused_;
+        if (!rests_ && !is_closed_.load(std::memory_order_acquire)) {
             socket_.async_wait(tcp::socket::wait_read,
                                [self = shared_from_this()](error_code) { self->read_next(); });
         }
@@ -100,22 +158,17 @@ private:
     bool receive()
     {
         LockGuard const guard(read_lock_);
-        auto const got = ::recv(handle_, buffer_.data(), buffer_.size(), MSG_DONTWAIT);
+        std::array<char, 131'072> buffer; // not the connection's: most are idle
+        auto const got = ::recv(handle_, buffer.data(), buffer.size(), MSG_DONTWAIT);
         if ((got < 0 && (errno == EAGAIN || errno == EINTR)) ||
             (got > 0 ? is_closed_.load(std::memory_order_acquire) : is_closed_.exchange(true))) {
             return false;
         }
-        std::size_t const size = got < 0 ? 0 : static_cast<std::size_t>(got);
-        received_({buffer_.data(), size});
-        if (size == buffer_.size() && size < std::size_t{256} << 10) {
-            buffer_.resize(size * 2);
+        if (got < 0) {
+            error = errno;
         }
+        received_({buffer.data(), got < 0 ? 0 : static_cast<std::size_t>(got)});
         return true;
-    }
-
-    void set_low_water_mark(int bytes)
-    {
-        ::setsockopt(handle_, SOL_SOCKET, SO_RCVLOWAT, &bytes, sizeof bytes);
     }
 
     // How many are gone; all, if the connection is: its reader learns of that.
@@ -125,11 +178,19 @@ private:
         if (sent >= 0 || errno == EAGAIN || errno == EINTR) {
             return sent < 0 ? 0 : static_cast<std::size_t>(sent);
         }
+        error = errno;
         ::shutdown(handle_, SHUT_RDWR);
         return bytes.size();
     }
 
     void write_rest()
+    {
+        if (send_rest() && all_sent) {
+            all_sent();
+        }
+    }
+
+    bool send_rest()
     {
         LockGuard const guard(lock_);
         sent_ += send(std::string_view(unsent_).substr(sent_));
@@ -139,7 +200,10 @@ private:
         if (!unsent_.empty()) {
             socket_.async_wait(tcp::socket::wait_write,
                                [self = shared_from_this()](error_code) { self->write_rest(); });
+        } else if (finishes_) {
+            ::shutdown(handle_, SHUT_WR);
         }
+        return unsent_.empty();
     }
 
     tcp::socket socket_;
@@ -147,32 +211,45 @@ private:
     std::atomic<bool> is_closed_{false};
     Lock read_lock_;
     Stream::Received received_;
-    std::vector<char> buffer_ = std::vector<char>(4'096);
 
     Lock lock_;
     std::string unsent_;
     std::size_t sent_ = 0; // of those
+    bool is_paused_ = false;
+    bool rests_ = false; // no read waits
+    bool finishes_ = false;
 };
 
 class TcpStream final : public Stream {
 public:
-    explicit TcpStream(tcp::socket socket)
-        : connection_(std::make_shared<Connection>(std::move(socket)))
+    TcpStream(tcp::socket socket, Partners partners)
+        : connection_(std::make_shared<TcpConnection>(std::move(socket), partners))
     {}
     ~TcpStream() override { connection_->close(); }
     void read(Received received) override { connection_->read(std::move(received)); }
     void write(std::string_view bytes) override { connection_->write(bytes); }
     bool poll(std::function<bool()> const& goes_on) override { return connection_->poll(goes_on); }
+    void pause_reading(bool is_paused) override { connection_->pause_reading(is_paused); }
+    std::size_t unsent() override { return connection_->unsent(); }
+    void on_sent(std::function<void()> sent) override { connection_->all_sent = std::move(sent); }
+    void finish() override { connection_->finish(); }
+    void abort() override { connection_->abort(); }
+    std::string failure() override
+    {
+        return connection_->error == 0 ? "" : std::generic_category().message(connection_->error);
+    }
+    std::string other_address() override { return connection_->other_address(); }
 
 private:
-    std::shared_ptr<Connection> const connection_;
+    std::shared_ptr<TcpConnection> const connection_;
 };
 
 class TcpNet final : public Net {
 public:
-    TcpNet()
+    explicit TcpNet(Partners partners) : partners_(partners)
     {
-        thread_.emplace([this] { return context_.run() != 0; });
+        thread_.emplace(
+            [this] { return partners_ == Partners::nodes ? context_.run() != 0 : run_some(); });
     }
     ~TcpNet() override { stop(); }
 
@@ -181,7 +258,8 @@ public:
         auto const [host, port] = split_address(address);
         tcp::endpoint at =
             *tcp::resolver(context_).resolve(host, port, tcp::resolver::passive).begin();
-        tcp::acceptor& acceptor = acceptors_.emplace_back(context_);
+        auto const made = std::make_shared<tcp::acceptor>(context_);
+        tcp::acceptor& acceptor = *made;
         error_code error;
         if (acceptor.open(at.protocol(), error); error && at.address().is_unspecified()) {
             at.address(asio::ip::address_v4::any()); // the machine has no IPv6
@@ -192,12 +270,25 @@ public:
         ::fcntl(acceptor.native_handle(), F_SETFD, FD_CLOEXEC);
         acceptor.bind(at);
         acceptor.listen();
-        at = acceptor.local_endpoint();
-        after(0, [this, &acceptor, accepted] { accept(acceptor, accepted); });
-        return joined_address(at.address().to_string(), std::to_string(at.port()));
+        std::string const bound = text_of(acceptor.local_endpoint());
+        after(0, [=, this] { accept(made, accepted); });
+        LockGuard const guard(lock_);
+        acceptors_[bound] = made;
+        return bound;
     } catch (boost::system::system_error const& error) {
-        throw ClusterError("cannot listen on '" + address + "': " + error.code().message() +
-                           "\nChoose another address; port 0 is any free one.");
+        std::string const text = "cannot listen on '" + address + "': " + error.code().message() +
+                                 "\nChoose another address; port 0 is any free one.";
+        error.code() == asio::error::address_in_use ? throw AddressInUse(text)
+                                                    : throw ClusterError(text);
+    }
+
+    // The port is free at once; the accept that waits fails, and drops the handle.
+    void stop_listening(std::string const& address) override
+    {
+        LockGuard const guard(lock_);
+        if (auto const acceptor = acceptors_.extract(address)) {
+            ::shutdown(acceptor.mapped()->native_handle(), SHUT_RD);
+        }
     }
 
     void connect(std::string const& address, Connected connected) override
@@ -225,47 +316,72 @@ public:
     {
         context_.stop();
         thread_.reset();
-        acceptors_.clear();
+        LockGuard const guard(lock_);
+        for (error_code ignored; auto const& [address, acceptor] : std::exchange(acceptors_, {})) {
+            acceptor->close(ignored);
+        }
     }
 
 private:
-    void accept(tcp::acceptor& acceptor, Accepted const& accepted)
+    // Workers are woken once for all that has come.
+    bool run_some()
     {
-        acceptor.async_accept([=, this, &acceptor](error_code error, tcp::socket socket) {
-            if (!error) {
-                accepted(std::make_unique<TcpStream>(std::move(socket)));
+        WakeBatch const together;
+        bool const goes_on = context_.run_one() != 0;
+        for (int more = 64; more > 0 && context_.poll_one() != 0; --more) {
+        }
+        return goes_on;
+    }
+
+    void accept(std::shared_ptr<tcp::acceptor> const& acceptor, Accepted const& accepted)
+    {
+        acceptor->async_accept([=, this](error_code error, tcp::socket socket) {
+            if (error == asio::error::invalid_argument) {
+                return; // it listens no more
             }
-            // At the limit of open files it would fail again at once.
-            after(error ? 100 : 0, [=, this, &acceptor] { accept(acceptor, accepted); });
+            // Without a free handle it fails even if nobody waits, and would again at once.
+            pollfd waiting{acceptor->native_handle(), POLLIN, 0};
+            if (!error || ::poll(&waiting, 1, 0) == 1) {
+                accepted(error ? nullptr
+                               : std::make_unique<TcpStream>(std::move(socket), partners_));
+            }
+            after(error ? 20 : 0, [=, this] { accept(acceptor, accepted); });
         });
     }
 
     void dial(tcp::resolver::results_type const& found, Connected const& connected)
     {
         auto const socket = std::make_shared<tcp::socket>(context_);
-        after(2'000, [waiting = std::weak_ptr(socket)] {
+        after(partners_ == Partners::nodes ? 2'000 : 30'000, [waiting = std::weak_ptr(socket)] {
             if (error_code ignored; auto const late = waiting.lock()) {
                 late->close(ignored);
             }
         });
-        asio::async_connect(*socket, found, [=](error_code error, tcp::endpoint const&) {
-            connected(error ? nullptr : std::make_unique<TcpStream>(std::move(*socket)),
+        asio::async_connect(*socket, found, [=, this](error_code error, tcp::endpoint const&) {
+            connected(error ? nullptr : std::make_unique<TcpStream>(std::move(*socket), partners_),
                       error == asio::error::connection_refused);
         });
     }
 
+    Partners const partners_;
     asio::io_context context_{1};
     asio::executor_work_guard<asio::io_context::executor_type> const work_{context_.get_executor()};
     tcp::resolver resolver_{context_};
-    std::list<tcp::acceptor> acceptors_;
+    Lock lock_;
+    std::map<std::string, std::shared_ptr<tcp::acceptor>> acceptors_;
     std::optional<WorkThread> thread_;
 };
 
 } // namespace
 
-std::unique_ptr<Net> open_tcp_net()
+std::unique_ptr<Net> open_tcp_net(Partners partners)
 {
-    return std::make_unique<TcpNet>();
+    return std::make_unique<TcpNet>(partners);
+}
+
+std::string joined_address(std::string const& host, std::string const& port)
+{
+    return (host.find(':') == host.npos ? host : '[' + host + ']') + ':' + port;
 }
 
 std::pair<std::string, std::string> split_address(std::string const& address)

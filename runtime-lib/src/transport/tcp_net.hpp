@@ -6,9 +6,13 @@
 
 namespace janus::detail {
 
-// It outlives its streams.
-std::unique_ptr<Net> open_tcp_net();
+// Nodes answer soon, or count as gone.
+enum class Partners : std::uint8_t { nodes, anybody };
 
+// It outlives its streams.
+std::unique_ptr<Net> open_tcp_net(Partners partners);
+
+std::string joined_address(std::string const& host, std::string const& port);
 // Host and port; the port is empty if it is no such address.
 std::pair<std::string, std::string> split_address(std::string const& address);
 // Of an address that `listen` gave.

@@ -1,28 +1,17 @@
 #include "transport/tls_net.hpp"
 
-#include <array>
-#include <filesystem>
 #include <utility>
 
-#include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
 #include <janus/seams.hpp>
 
-#include "seams/lock.hpp"
+#include "transport/tls_stream.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-std::string tls_error()
-{
-    unsigned long const code = ERR_get_error();
-    char const* const reason = ERR_reason_error_string(code);
-    ERR_clear_error();
-    return reason != nullptr ? reason : std::generic_category().message(ERR_GET_REASON(code));
-}
 
 bool names_cluster(X509 const* certificate, std::string const& cluster)
 {
@@ -94,100 +83,6 @@ std::shared_ptr<SSL_CTX> read_context(TlsSettings& settings)
     return made;
 }
 
-// One thread reads while another writes, and OpenSSL allows neither that nor two of one kind.
-class TlsSession {
-public:
-    TlsSession(std::unique_ptr<Stream> stream, SSL_CTX* context, bool has_dialled,
-               TlsSettings const& settings)
-        : plain(std::move(stream)), ssl_(SSL_new(context), &SSL_free), settings_(settings)
-    {
-        SSL_set_bio(ssl_.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
-        has_dialled ? SSL_set_connect_state(ssl_.get()) : SSL_set_accept_state(ssl_.get());
-        SSL_do_handshake(ssl_.get());
-        flush();
-    }
-
-    void write(std::string_view bytes)
-    {
-        LockGuard const guard(lock_);
-        unsent_ += bytes;
-        flush();
-    }
-
-    // False: the stream is over, and `text` is worth nothing.
-    bool decrypt(std::string_view piece, std::string& text)
-    {
-        LockGuard const guard(lock_);
-        BIO_write(SSL_get_rbio(ssl_.get()), piece.data(), static_cast<int>(piece.size()));
-        ERR_clear_error();
-        std::array<char, 16'384> record;
-        for (std::size_t size = 0; SSL_read_ex(ssl_.get(), record.data(), record.size(), &size);) {
-            text.append(record.data(), size);
-        }
-        int const outcome = SSL_get_error(ssl_.get(), 0);
-        if (outcome == SSL_ERROR_SSL) {
-            long const verdict = SSL_get_verify_result(ssl_.get());
-            settings_.warn(
-                "a connection is refused: TLS: " +
-                (verdict == X509_V_OK ? tls_error() : verdict_text(verdict, settings_.cluster)) +
-                ". All nodes need --tls, with certificates of one authority");
-        }
-        flush();
-        return outcome == SSL_ERROR_WANT_READ;
-    }
-
-    std::unique_ptr<Stream> const plain;
-
-private:
-    void flush()
-    {
-        if (!unsent_.empty() && SSL_is_init_finished(ssl_.get())) {
-            std::string const text = std::exchange(unsent_, {});
-            std::size_t written = 0;
-            SSL_write_ex(ssl_.get(), text.data(), text.size(), &written);
-        }
-        std::array<char, 65'536> piece;
-        for (std::size_t size = 0;
-             BIO_read_ex(SSL_get_wbio(ssl_.get()), piece.data(), piece.size(), &size);) {
-            plain->write({piece.data(), size});
-        }
-    }
-
-    Lock lock_;
-    std::unique_ptr<SSL, void (*)(SSL*)> const ssl_;
-    TlsSettings const& settings_;
-    std::string unsent_; // until the other side has proved who it is
-};
-
-class TlsStream final : public Stream {
-public:
-    explicit TlsStream(std::shared_ptr<TlsSession> session) : session_(std::move(session)) {}
-
-    void read(Received received) override
-    {
-        session_->plain->read(
-            [open = std::weak_ptr(session_), received](std::string_view piece) mutable {
-                std::string text;
-                if (auto const session = open.lock(); session == nullptr) {
-                    return;
-                } else if (piece.empty() || !session->decrypt(piece, text)) {
-                    open.reset();
-                    received({});
-                } else if (!text.empty()) {
-                    received(text);
-                }
-            });
-    }
-    void write(std::string_view bytes) override { session_->write(bytes); }
-    bool poll(std::function<bool()> const& goes_on) override
-    {
-        return session_->plain->poll(goes_on);
-    }
-
-private:
-    std::shared_ptr<TlsSession> const session_;
-};
-
 class TlsNet final : public Net {
 public:
     TlsNet(Net& plain, TlsSettings settings) : plain_(plain), settings_(std::move(settings)) {}
@@ -198,10 +93,11 @@ public:
             accepted(secured(std::move(stream), false));
         });
     }
+    void stop_listening(std::string const& address) override { plain_.stop_listening(address); }
     void connect(std::string const& address, Connected connected) override
     {
         plain_.connect(address, [=, this](std::unique_ptr<Stream> stream, bool is_refused) {
-            connected(stream ? secured(std::move(stream), true) : nullptr, is_refused);
+            connected(secured(std::move(stream), true), is_refused);
         });
     }
     void after(std::int64_t milliseconds, std::function<void()> call) override
@@ -211,37 +107,22 @@ public:
     void stop() override { plain_.stop(); }
 
 private:
-    using Times = std::array<std::filesystem::file_time_type, 3>;
-
-    Times file_times() const
-    {
-        auto const of = [this](char const* name) {
-            std::error_code ignored;
-            return std::filesystem::last_write_time(settings_.folder + name, ignored);
-        };
-        return {of("/ca.pem"), of("/node.pem"), of("/node.key")};
-    }
-
     std::unique_ptr<Stream> secured(std::unique_ptr<Stream> stream, bool has_dialled)
     {
-        try {
-            if (Times const now = file_times(); now != read_at_) {
-                context_ = read_context(settings_);
-                read_at_ = now;
-            }
-        } catch (ClusterError const& error) { // perhaps only half of them are replaced yet
-            std::string const text = error.what();
-            settings_.warn(text.substr(0, text.find('\n')) +
-                           "; the former certificates stay in use");
-        }
-        return std::make_unique<TlsStream>(std::make_shared<TlsSession>(
-            std::move(stream), context_.get(), has_dialled, settings_));
+        auto const refused = [this](std::string const& why, long verdict) {
+            settings_.warn(
+                "a connection is refused: " +
+                (verdict == X509_V_OK ? why : "TLS: " + verdict_text(verdict, settings_.cluster)) +
+                ". All nodes need --tls, with certificates of one authority");
+        };
+        return stream ? secure(std::move(stream), certificates_.new_session(has_dialled), refused)
+                      : nullptr;
     }
 
     Net& plain_;
     TlsSettings settings_;
-    Times read_at_ = file_times();
-    std::shared_ptr<SSL_CTX> context_ = read_context(settings_);
+    Certificates certificates_{settings_.folder, [this] { return read_context(settings_); },
+                               settings_.warn};
 };
 
 } // namespace

@@ -119,9 +119,10 @@ private:
     janus::Behaviour set_reminder()
     {
         reminder_set_ = now();
+        awaits_reminder_ = true;
         auto asking = janus::grain<Tally>(grains).ask(PortMsg::Count{Tally::set_reminder, {}});
         janus::Result<std::int64_t> const answer = co_await asking;
-        awaits_reminder_ = answer.is_ok();
+        awaits_reminder_ = awaits_reminder_ && answer.is_ok(); // it may have come before the answer
     }
 
     // Half of the grains are rarely written: one that waits for a commit hides late answers.

@@ -114,11 +114,11 @@ TEST_CASE("a request that could smuggle headers is refused", "[http]")
     CHECK(janus::error_name(with(good, "a", "b\r\nc: d").error()) == "BadUrl");
     CHECK(janus::error_name(with(good, "a b", "c").error()) == "BadUrl");
     CHECK(janus::error_name(with("http://127.0.0.1:1/a b", "a", "b").error()) == "BadUrl");
-    CHECK(janus::error_name(with("https://example.org/", "a", "b").error()) == "BadUrl");
+    CHECK(janus::error_name(with("ftp://example.org/", "a", "b").error()) == "BadUrl");
     CHECK(janus::error_name(with(good, "a", "b").error()) == "Unreachable");
 }
 
-TEST_CASE("a simulation has no network", "[http]")
+TEST_CASE("a virtual clock alone has no network", "[http]")
 {
     virtual_world::World world;
     auto const answer = world.run([] { return janus::http_get("http://127.0.0.1:1/", 1'000); });

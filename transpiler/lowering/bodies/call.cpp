@@ -344,6 +344,8 @@ cpp::Expr Body::call_builtin(Expr& expression)
     }
     auto parts = operands(wanted_operands, Order::unspecified);
     say_function_types(made, TypeKind::parameter, parts); // of what `fold` begins with
+    if (made.in_parallel)
+        parts.push_back(cpp::name("janus::Handling::in_parallel"));
     if (name == "janus::sleep_for") {
         parts[0] = cpp::call("janus::milliseconds", {parts[0]});
         return awaited(cpp::call("janus::sleep", std::move(parts)), "auto", "sleeping",

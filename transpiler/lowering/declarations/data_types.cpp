@@ -143,6 +143,7 @@ private:
         made.local = !declared.transient && declared.type->kind == TypeKind::function;
         made.stored_as = std::string(declared.stored_as);
         lower_default(module_, declared, siblings, made);
+        made.has_default = declared.initial != nullptr;
         return made;
     }
 

@@ -39,9 +39,9 @@ Effect of_local(Local const& local)
 /// Types with reference semantics: a change is seen through every copy.
 bool is_handle(TypeRef type)
 {
-    constexpr std::array<std::string_view, 9> names{"File",        "HttpServer", "Iter",
-                                                    "Channel",     "Task",       "Nursery",
-                                                    "CancelToken", "ActorRef",   "Reply"};
+    constexpr std::array<std::string_view, 11> names{
+        "NetSocket", "NetListener", "File",        "HttpServer", "Iter", "Channel",
+        "Task",      "Nursery",     "CancelToken", "ActorRef",   "Reply"};
     return type->kind == TypeKind::structure && type->structure->builtin &&
            std::find(names.begin(), names.end(), type->structure->name) != names.end();
 }

@@ -234,7 +234,9 @@ bool is_borrowed(Call const& call, std::size_t at)
     Function const& callee = *call.function;
     if (callee.kind != FunctionKind::builtin || at >= callee.parameters.size())
         return false;
-    if (callee.name == "on_cancel" || callee.name == "monitor")
+    std::string_view const role = callee.parameters[at]->name;
+    if (callee.name == "on_cancel" || callee.name == "monitor" || role == "accept" ||
+        role == "produce")
         return false;
     TypeRef const taken = callee.parameters[at]->type;
     TypeRef const given = callee.result;

@@ -1,6 +1,7 @@
 #include "semantics/analyse/shared_variables.hpp"
 
 #include "semantics/analyse/captures.hpp"
+#include "semantics/analyse/sent_values.hpp"
 #include "semantics/analyse/task_sharing.hpp"
 #include "semantics/environment/zero_value.hpp"
 #include "semantics/program/walk.hpp"
@@ -78,6 +79,7 @@ private:
     void visit_zero(TypeRef type);
     void give(Call& call);
     bool is_shared(Closure const& closure) const;
+    bool may_run_anywhere(Expr const& function) const;
 
     Program& program_;
     std::unordered_set<Global const*> globals_;
@@ -86,6 +88,7 @@ private:
     std::unordered_set<Piece> users_;            // the same and all their callers
     std::vector<Closure*> closures_;
     std::vector<SpawnTask*> tasks_;
+    std::vector<Call*> servers_;
     std::vector<FunctionRef*> references_; // that somebody may keep
     std::unordered_set<Expr const*> borrowed_;
     std::set<std::pair<Piece, Expr const*>> defaults_; // seen, and where
@@ -105,6 +108,9 @@ void SharedVariables::find_globals()
 
 void SharedVariables::give(Call& call)
 {
+    if (call.function->cpp_name == "janus::http_serve" ||
+        is_runtime(*call.function, "HttpServer", "serve"))
+        servers_.push_back(&call);
     for (std::size_t at = 0; at < call.arguments.size(); ++at)
         if (is_borrowed(call, at))
             borrowed_.insert(call.arguments[at]);
@@ -210,6 +216,21 @@ bool SharedVariables::is_shared(Closure const& closure) const
            uses_actor(closure);
 }
 
+bool SharedVariables::may_run_anywhere(Expr const& function) const
+{
+    if (function.kind == ExprKind::convert)
+        return may_run_anywhere(*as<Convert>(function).operand);
+    if (function.kind == ExprKind::function_reference)
+        return as<FunctionRef>(function).function->kind == FunctionKind::free &&
+               !users_.contains(as<FunctionRef>(function).function);
+    if (function.kind != ExprKind::closure)
+        return false;
+    auto const& closure = as<Closure>(function);
+    return !is_shared(closure) && !closure.borrows_self &&
+           std::none_of(closure.captures.begin(), closure.captures.end(),
+                        [](Local const* local) { return leads_elsewhere(local->type); });
+}
+
 void SharedVariables::decide()
 {
     for (Actor& actor : program_.actors)
@@ -223,13 +244,13 @@ void SharedVariables::decide()
     for (Closure* closure : closures_) {
         if (!tasks.contains(closure))
             closure->confined = closure->kept && is_shared(*closure);
-        else if (is_shared(*closure) ||
-                 std::any_of(closure->captures.begin(), closure->captures.end(),
-                             [](Local const* local) { return leads_elsewhere(local->type); }))
+        else if (!may_run_anywhere(*closure))
             sharing.insert(closure);
     }
     for (SpawnTask* task : tasks_)
         task->shares = sharing.contains(task->closure);
+    for (Call* server : servers_)
+        server->in_parallel = may_run_anywhere(*server->arguments[1]);
     for (FunctionRef* reference : references_)
         reference->confined = users_.contains(reference->function);
 }

@@ -17,6 +17,7 @@ struct Library {
 
 constexpr std::array libraries{
     Library{"std/array", "array"},
+    Library{"std/base64", "base64"},
     Library{"std/collections", "array"},
     Library{"std/conv", "conv"},
     Library{"std/core", "core"},
@@ -30,19 +31,25 @@ constexpr std::array libraries{
     Library{"std/core/string", "string"},
     Library{"std/core/string_ops", "string"},
     Library{"std/core/time", "time"},
+    Library{"std/crypto", "crypto"},
     Library{"std/fs", "fs"},
+    Library{"std/hex", "hex"},
+    Library{"std/http", "http"},
     Library{"std/io", "io"},
     Library{"std/iter", "iter"},
     Library{"std/json", "json"},
     Library{"std/log", "log"},
     Library{"std/math", "math"},
     Library{"std/mem", "mem"},
+    Library{"std/net", "net"},
     Library{"std/net/http", "http"},
     Library{"std/os", "os"},
     Library{"std/process", "process"},
     Library{"std/random", "random"},
     Library{"std/string", "string"},
     Library{"std/time", "time"},
+    Library{"std/url", "url"},
+    Library{"std/uuid", "uuid"},
 };
 
 bool matches(Library const& library, std::string_view path)
@@ -83,9 +90,13 @@ ModuleScope& library_scope(Environment& environment, std::string_view library)
         if (name.size() > library.size() && name.starts_with(library) &&
             name[library.size()] == '.')
             scope.functions.emplace(name.substr(library.size() + 1), overloads);
-    for (auto const& [name, symbol] : environment.prelude.names)
+    std::string_view const prefix = library == "net" ? "Net" : library == "http" ? "Http" : "";
+    for (auto const& [name, symbol] : environment.prelude.names) {
         if (symbol.is_type())
             scope.names.emplace(name, symbol);
+        if (symbol.is_type() && !prefix.empty() && name.starts_with(prefix))
+            (scope.names[name.substr(prefix.size())] = symbol).needs_module = true;
+    }
     return scope;
 }
 

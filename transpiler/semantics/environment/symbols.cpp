@@ -69,7 +69,7 @@ Symbol ModuleScope::find(std::string_view name) const
         return parent->find(name);
     for (ModuleScope const* imported : open_imports)
         if (Symbol symbol = imported->find_own(name);
-            symbol && (symbol.visible || !imported->uses_visibility)) {
+            symbol && !symbol.needs_module && (symbol.visible || !imported->uses_visibility)) {
             used_imports.insert(imported);
             return symbol;
         }

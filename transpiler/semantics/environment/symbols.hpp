@@ -54,6 +54,7 @@ struct Symbol {
     ExternType* extern_type = nullptr;
     ModuleScope* module = nullptr;
     bool visible = true;
+    bool needs_module = false; // `net.Error`: an import alone does not bring it in
 
     explicit operator bool() const { return kind != SymbolKind::none; }
     bool is_type() const;

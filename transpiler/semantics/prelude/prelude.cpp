@@ -45,6 +45,9 @@ void declare_prelude(Environment& environment, Declarations& declarations)
     declare_part(environment, declarations, "prelude C style handles", prelude_c_style_handles());
     declare_part(environment, declarations, "prelude files", prelude_files());
     declare_part(environment, declarations, "prelude net", prelude_net());
+    declare_part(environment, declarations, "prelude http types", prelude_http_types());
+    declare_part(environment, declarations, "prelude http", prelude_http());
+    declare_part(environment, declarations, "prelude encodings", prelude_encodings());
     find_builtins(environment);
     resolve_signatures(environment, declarations);
 }

@@ -14,7 +14,10 @@ std::string_view prelude_c_style();
 std::string_view prelude_c_style_handles();
 std::string_view prelude_numbers();
 std::string_view prelude_files();
+std::string_view prelude_encodings();
 std::string_view prelude_net();
+std::string_view prelude_http_types();
+std::string_view prelude_http();
 std::string_view prelude_functions();
 std::string_view prelude_actors();
 

@@ -129,6 +129,7 @@ struct Call : Expr {
     NodeList<TypeRef> type_arguments;
     NodeList<Expr*> arguments;
     TypeRef static_owner = nullptr; // Type.method(…) without self
+    bool in_parallel = false;       // of `serve`: its handler shares nothing with anybody
 };
 struct CallValue : Expr {
     Expr* callee = nullptr;

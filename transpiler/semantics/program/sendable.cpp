@@ -106,7 +106,8 @@ Reason Check::of_structure(TypeRef type)
             return storable_ ? Reason(quoted(to_string(type)) + " may name an actor that ends with "
                                                                 "the process")
                              : std::nullopt;
-        bool answers = structure.name == "Reply" || structure.name == "Channel";
+        bool answers = structure.name == "Reply" || structure.name == "Channel" ||
+                       structure.name == "NetSocket";
         if (storable_ && answers)
             return quoted(to_string(type)) + " ends with the process";
     }

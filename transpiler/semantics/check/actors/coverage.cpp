@@ -58,7 +58,10 @@ void Handlers::missing_cases(Variants const& protocol)
             missing += (missing.empty() ? "`" : ", `") + std::string(protocol.name) + "." +
                        std::string(case_.name) + "`";
     }
-    if (missing.empty())
+    // No socket has all kinds of events, so an owner takes those it wants.
+    bool const takes_some =
+        std::count(missing.begin(), missing.end(), '.') < std::ssize(protocol.cases);
+    if (missing.empty() || (takes_some && protocol.cpp_name == "janus::NetEvent"))
         return;
     Diagnostic problem{Code::W0006, actor_.span,
                        "`" + std::string(actor_.name) + "` does not handle " + missing};

@@ -35,4 +35,10 @@ std::optional<Diagnostic> wrongly_named(std::string const& callee, Names const& 
     return std::nullopt;
 }
 
+bool is_trailing_closure(ast::Argument const& argument, ast::List<ast::Argument> all)
+{
+    return &argument == &all.back() && argument.value &&
+           argument.value->kind == ast::ExprKind::closure;
+}
+
 } // namespace janus::semantics

@@ -13,4 +13,7 @@ namespace janus::semantics {
 std::optional<Diagnostic> wrongly_named(std::string const& callee, Names const& parameters,
                                         ast::List<ast::Argument> arguments);
 
+/// A closure may come last without a name, also behind arguments that have one.
+bool is_trailing_closure(ast::Argument const& argument, ast::List<ast::Argument> all);
+
 } // namespace janus::semantics

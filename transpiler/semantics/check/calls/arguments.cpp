@@ -15,6 +15,7 @@ bool FunctionCalls::place_arguments(Function const& function, CallArguments cons
     std::size_t const skip = arguments.receiver ? 1 : 0;
     placed.assign(function.parameters.size(), nullptr);
     std::size_t next = skip;
+    bool has_named = false;
     for (ast::Argument const& argument : arguments.written) {
         std::size_t at = next;
         if (argument.name) {
@@ -22,9 +23,13 @@ bool FunctionCalls::place_arguments(Function const& function, CallArguments cons
             while (at < function.parameters.size() &&
                    function.parameters[at]->name != argument.name.text)
                 ++at;
-            next = placed.size(); // those without a name come first
+            has_named = true;
+        } else if (has_named && !is_trailing_closure(argument, arguments.written)) {
+            return false;
         } else {
-            ++next;
+            while (at < placed.size() && placed[at])
+                ++at;
+            next = at + 1;
         }
         bool const given = at < placed.size() && !placed[at] && argument.value;
         if (!given || function.parameters[at] == function.context)
@@ -48,7 +53,10 @@ Expr* FunctionCalls::misplaced(Function const& function, CallArguments const& ar
     for (std::size_t at = skip; at < function.parameters.size(); ++at)
         if (function.parameters[at] != function.context)
             names.push_back(function.parameters[at]->name);
-    if (std::optional<Diagnostic> problem = wrongly_named(name, names, arguments.written)) {
+    ast::List<ast::Argument> written = arguments.written;
+    if (!written.empty() && !written.back().name && is_trailing_closure(written.back(), written))
+        written = written.first(written.size() - 1);
+    if (std::optional<Diagnostic> problem = wrongly_named(name, names, written)) {
         if (function.module)
             problem->at(function.span, "declared here");
         parts_.methods.check_unplaced(arguments);

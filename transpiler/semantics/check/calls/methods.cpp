@@ -147,10 +147,13 @@ Expr* Methods::value_method(Expr* receiver, ast::Name name, CallArguments const&
                          scalar(TypeKind::boolean), arguments.span);
     if (name.text == "name" && arguments.written.empty() && is_error_type(type))
         return intrinsic(Intrinsic::error_name, {receiver}, environment_.string(), arguments.span);
-    if (name.text == "maybe_executed" && arguments.written.empty() &&
-        type->kind == TypeKind::variants && type->variants == environment_.builtins.ask_error) {
-        Function* found = environment_.prelude.functions.at("AskError.maybe_executed").front();
-        return call_builtin(*found, {receiver}, scalar(TypeKind::boolean), arguments.span);
+    if (type->kind == TypeKind::variants && arguments.written.empty() && !type->variants->module) {
+        auto const& library = environment_.prelude.functions;
+        auto const found =
+            library.find(std::string(type->variants->name) + "." + std::string(name.text));
+        if (found != library.end())
+            return call_builtin(*found->second[0], {receiver}, found->second[0]->result,
+                                arguments.span);
     }
     if (name.text == "contains" && type->kind == TypeKind::range && arguments.written.size() == 1 &&
         receiver->kind == ExprKind::range) {

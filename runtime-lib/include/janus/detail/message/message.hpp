@@ -129,7 +129,7 @@ template <class M> void unhandled(M& message)
 {
     if constexpr (detail::is_one_of<M>::value) {
         detail::visit_case(message, [](auto& content) { unhandled(content); });
-    } else {
+    } else if constexpr (!requires { type_info<M>::may_be_ignored; }) {
         detail::fail_replies(message, AskError{AskError::Unhandled{}});
         detail::dead_letter_unmatched(detail::name_of_type<M>(), detail::name_of_case<M>(&message));
     }

@@ -24,6 +24,11 @@ public:
     virtual FileKind kind(std::string const& path) = 0;
     virtual Result<std::int64_t, IoError> size(std::string const& path) = 0;
     virtual Result<std::string, IoError> read(std::string const& path) = 0;
+    // Fewer bytes at its end.
+    virtual Result<std::string, IoError> read_part(std::string const& path, std::int64_t offset,
+                                                   std::size_t size) = 0;
+    // Changes when the file does; 0 if it is no regular one.
+    virtual std::uint64_t version(std::string const& path) = 0;
     virtual Result<void, IoError> write(std::string const& path, std::string_view content,
                                         bool append) = 0;
     // Names without the folder's own path, sorted.
@@ -45,6 +50,9 @@ public:
     FileKind kind(std::string const& path) override;
     Result<std::int64_t, IoError> size(std::string const& path) override;
     Result<std::string, IoError> read(std::string const& path) override;
+    Result<std::string, IoError> read_part(std::string const& path, std::int64_t offset,
+                                           std::size_t size) override;
+    std::uint64_t version(std::string const& path) override;
     Result<void, IoError> write(std::string const& path, std::string_view content,
                                 bool append) override;
     Result<List<String>, IoError> list(std::string const& path) override;

@@ -1,0 +1,89 @@
+#!/usr/bin/env bash
+# HTTP and WebSockets beside Go and Node: each server in turn on the first processor, its load on
+# the second; medians. `./dev bench net` calls it. IDLE_FOR=10m keeps the idle sockets so long.
+#   net.sh BUILD [--rounds N] [--json FILE]
+set -euo pipefail
+
+here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
+source "$here/workloads.sh"
+read_comparison --with-json "$@"
+work="$(mktemp -d)" server=""
+trap '[[ -z $server ]] || kill -9 $server; rm -rf "$work"' EXIT
+cd "$work"
+for name in server members; do
+    GO111MODULE=off GOPATH=/usr/share/gocode go build -o $name "$here/net/$name.go"
+done
+
+janus() { exec taskset -c 0 "${builds[now]}/bin/net_server" --log-level off; }
+golang() { exec taskset -c 0 ./server; }
+nodejs() { exec taskset -c 0 node "$here/net/server.js"; }
+
+cpu() { awk -v tick="$(getconf CLK_TCK)" '{ print ($14 + $15) / tick }' "/proc/$server/stat"; }
+memory() { awk '/^VmRSS/ { print $2 * 1024 }' "/proc/$server/status"; }
+compute() { awk "BEGIN { printf \"%.0f\n\", $1 }"; }
+
+# Sets deliveries, p99 and dropped; and cpu_before and memory_before, once all have joined.
+members() {
+    {
+        read -r && cpu_before=$(cpu) && memory_before=$(memory)
+        read -r deliveries p99 dropped
+    } < <(taskset -c 1 ./members "$@" "ws://127.0.0.1:$port/room")
+    ((dropped == 0)) || echo "bench: $side has dropped $dropped members" >&2
+}
+
+hello() {
+    load() { taskset -c 1 wrk -t 1 -c 64 -d "$1" "http://127.0.0.1:$port/"; }
+    load 1 >/dev/null
+    cpu_before=$(cpu)
+    compute "$(load 2 | awk '/requests in/ { print $1 }') / ($(cpu) - $cpu_before)"
+}
+
+declare -A half_rate
+room() { # MESSAGES-UNDER-WAY
+    members -window "$1"
+    half_rate[$side]=$((deliveries / 4))
+    compute "$deliveries / ($(cpu) - $cpu_before)"
+}
+
+latency() { members -rate "${half_rate[$side]}" "$@" && echo "$p99"; }
+
+idle() {
+    local empty
+    empty=$(memory)
+    members -members 10000 -for "${IDLE_FOR:-0s}"
+    compute "($memory_before - $empty) / 10000"
+}
+
+growth() { members -members 10 -window 16 "$@" && compute "$(memory) - $memory_before"; }
+
+row() { # TITLE SIDES STEP...
+    local round figures=()
+    rm -f ./*.figures
+    for ((round = 0; round < rounds; ++round)); do
+        for side in $2; do
+            read -r port < <($side)
+            server=$!
+            "${@:3}" >>"$side.figures"
+            kill -9 $server
+            server=""
+        done
+    done
+    for side in janus golang nodejs; do
+        figures+=("$([[ -s $side.figures ]] && median <$side.figures || echo null)")
+    done
+    printf '%-56s%10s%10s%10s\n' "$1" "${figures[@]/null/}"
+    printf '{"name": "%s", "janus": %s, "go": %s, "node": %s}\n' "$1" "${figures[@]}" >>"$json"
+}
+
+: >"$json"
+both="janus golang"
+printf '%-56s%10s%10s%10s\n' "" Janus Go Node
+row "HTTP: requests a processor second" "$both nodejs" hello
+row "room of 1,000: deliveries likewise, 1 message under way" "$both" room 1
+row "p99 in ms at half of that rate" "$both" latency
+row "the same beside one who never reads" janus latency -deaf
+row "deliveries a processor second, 16 messages under way" "$both" room 16
+row "p99 in ms at half of that rate" "$both" latency
+rounds=1 row "bytes that a busy room of 10 grows by" janus growth
+rounds=1 row "the same beside one who never reads" janus growth -deaf
+rounds=1 row "bytes for each of 10,000 idle WebSockets" "$both" idle

@@ -1,0 +1,195 @@
+#pragma once
+// json_decode<T>: the way back from what `json_stringify` writes. A field may be missing if it is
+// an option or has a default; keys that T does not know are passed over. Any thread.
+
+#include <algorithm>
+#include <limits>
+
+#include <janus/json.hpp>
+#include <janus/values/decode_error.hpp>
+#include <janus/values/time_values.hpp>
+
+namespace janus {
+
+namespace detail {
+
+// A value of the text and how it was reached. All that it throws is a DecodeError.
+struct JsonPlace {
+    JsonValue value;
+    JsonPlace const* parent = nullptr;
+    std::string_view key = {};
+    std::int64_t index = -1; // unless it has a key
+
+    static JsonPlace root(String const& text);
+    JsonPlace at(std::int64_t position) const { return {*value.at(position), this, {}, position}; }
+    [[noreturn]] void fail(String problem) const;
+    [[noreturn]] void is_not(std::string_view expected) const;
+    template <class T> T expect(Option<T> found, std::string_view expected) const
+    {
+        if (found.is_none()) {
+            is_not(expected);
+        }
+        return *std::move(found);
+    }
+    // Of an array, which must have so many if that is not negative.
+    std::int64_t length(std::int64_t exactly = -1) const;
+    i128 integer(std::size_t bytes, bool is_signed) const;
+};
+
+template <class T> void read_json_into(T& into, JsonPlace const& from);
+
+template <class T> T read_json_as(JsonPlace const& from)
+{
+    T made{};
+    read_json_into(made, from);
+    return made;
+}
+
+// `Owner` is the struct, or the type of the case `prefix`.
+template <class Owner>
+bool has_default([[maybe_unused]] std::string_view prefix, [[maybe_unused]] std::string_view field)
+{
+    if constexpr (requires { type_info<Owner>::defaults; }) {
+        std::string const name =
+            std::string(prefix) + (prefix.empty() ? "" : ".") + std::string(field);
+        return std::ranges::count(type_info<Owner>::defaults, name) != 0;
+    }
+    return false;
+}
+
+template <class Owner, class T>
+void read_json_fields(T& record, JsonPlace const& from, std::string_view prefix)
+{
+    std::int64_t count = 0, position = 0;
+    for_each_field(record, [&](std::string_view, auto const&) { ++count; });
+    for_each_field(record, [&]<class F>(std::string_view name, F& field) {
+        if (name[0] >= '0' && name[0] <= '9') {
+            read_json_into(field, count == 1 ? from : (from.length(count), from.at(position++)));
+        } else if (Option<JsonValue> const found = from.value.get(name)) {
+            read_json_into(field, {*found, &from, name});
+        } else if (from.value.kind() != "object") {
+            from.is_not("an object");
+        } else if (!OptionShape<F> && !has_default<Owner>(prefix, name)) {
+            JsonPlace{{}, &from, name}.fail("is missing");
+        }
+    });
+}
+
+template <class T, std::size_t index = 0>
+void read_json_case(T& sum, JsonPlace const& from, String names = {})
+{
+    using Cases = CasesOf<decltype(T::value)>;
+    if constexpr (index == Cases::count) {
+        from.is_not(String("one of") + names);
+    } else if (String const name = type_info<T>::cases[index];
+               from.value.as_string() == Option<String>(name) ||
+               (from.value.len() == 1 && from.value.get(name))) {
+        typename Cases::template At<index> payload{};
+        read_json_fields<T>(payload, {from.value.get(name).unwrap_or(JsonValue()), &from, name},
+                            name);
+        sum = T{std::move(payload)};
+    } else {
+        read_json_case<T, index + 1>(sum, from, names + (index == 0 ? " " : ", ") + name);
+    }
+}
+
+template <class T> void read_json_enum(T& into, JsonPlace const& from)
+{
+    String names;
+    for (auto const& known : type_info<T>::cases) {
+        if (from.value.as_string() == Option<String>(known.name)) {
+            into = known.value;
+            return;
+        }
+        names += String(names.is_empty() ? "one of " : ", ") + known.name;
+    }
+    from.is_not(names);
+}
+
+template <class K, class V> void read_json_entries(HashMap<K, V>& into, JsonPlace const& from)
+{
+    into.clear();
+    for (auto const& [key, value] : from.expect(from.value.as_object(), "an object")) {
+        constexpr bool is_text = std::is_same_v<K, String> || std::is_same_v<K, char32_t>;
+        JsonValue const name = is_text ? to_json(key) : json_parse(key).unwrap_or(to_json(key));
+        K const known = read_json_as<K>({name, &from, key});
+        into.set(known, read_json_as<V>({value, &from, key}));
+    }
+}
+
+template <template <class> class Holder, class E>
+void read_json_content(Holder<E>& into, JsonPlace const& from)
+{
+    using T = Holder<E>;
+    if constexpr (OptionShape<T> || BoxShape<T>) {
+        into = OptionShape<T> && from.value.is_null() ? T() : T(read_json_as<E>(from));
+    } else {
+        into.clear();
+        for (std::int64_t count = from.length(), i = 0; i < count; ++i) {
+            if constexpr (SetShape<T>) {
+                into.add(read_json_as<E>(from.at(i)));
+            } else if constexpr (DequeShape<T>) {
+                into.push_back(read_json_as<E>(from.at(i)));
+            } else {
+                into.push(read_json_as<E>(from.at(i)));
+            }
+        }
+    }
+}
+
+template <class T> void read_json_into([[maybe_unused]] T& into, JsonPlace const& from)
+{
+    if constexpr (std::is_same_v<T, JsonValue>) {
+        into = from.value;
+    } else if constexpr (std::is_same_v<T, bool>) {
+        into = from.expect(from.value.as_bool(), "true or false");
+    } else if constexpr (std::is_same_v<T, String>) {
+        into = from.expect(from.value.as_string(), "a string");
+    } else if constexpr (std::is_same_v<T, char32_t>) {
+        List<char32_t> const letters = read_json_as<String>(from).chars();
+        into = from.expect(letters.len() == 1 ? letters.get(0) : none, "one character");
+    } else if constexpr (std::is_floating_point_v<T>) {
+        into = static_cast<T>(from.expect(from.value.as_number(), "a number"));
+    } else if constexpr (Number<T>) {
+        into = static_cast<T>(from.integer(sizeof(T), static_cast<T>(-1) < T{1}));
+    } else if constexpr (std::is_same_v<T, Duration>) {
+        into = milliseconds(static_cast<std::int64_t>(from.integer(5, true)));
+    } else if constexpr (std::is_same_v<T, Timestamp>) {
+        into = Timestamp::from_milliseconds(read_json_as<std::int64_t>(from));
+    } else if constexpr (OptionShape<T> || BoxShape<T> || ListShape<T> || DequeShape<T> ||
+                         SetShape<T>) {
+        read_json_content(into, from);
+    } else if constexpr (UniqueShape<T>) {
+        into = T(read_json_as<std::remove_cvref_t<decltype(into.value())>>(from));
+    } else if constexpr (MapShape<T>) {
+        read_json_entries(into, from);
+    } else if constexpr (ArrayShape<T>) {
+        from.length(std::ssize(into));
+        for (std::int64_t i = 0; auto& element : into) {
+            read_json_into(element, from.at(i++));
+        }
+    } else if constexpr (TupleShape<T>) {
+        from.length(std::tuple_size_v<T>);
+        std::apply([&, i = 0](auto&... each) mutable { (read_json_into(each, from.at(i++)), ...); },
+                   into);
+    } else if constexpr (std::is_enum_v<T>) {
+        read_json_enum(into, from);
+    } else if constexpr (Sum<T> && HasTypeInfo<T>) {
+        read_json_case(into, from);
+    } else if constexpr (Record<T> && HasTypeInfo<T>) {
+        read_json_fields<T>(into, from, {});
+    } else {
+        from.fail("has a type that JSON cannot give");
+    }
+}
+
+} // namespace detail
+
+template <class T> Result<T, DecodeError> json_decode(String const& text)
+try {
+    return detail::read_json_as<T>(detail::JsonPlace::root(text));
+} catch (DecodeError const& error) {
+    return error;
+}
+
+} // namespace janus

@@ -1,0 +1,89 @@
+// Digests, secrets and UUIDs.
+
+#include <openssl/crypto.h>
+#include <openssl/evp.h>
+#include <openssl/rand.h>
+
+#include <janus/detail/scheduler/current.hpp>
+#include <janus/encoding.hpp>
+#include <janus/process.hpp>
+
+#include "message/runtime.hpp"
+
+namespace janus {
+
+namespace {
+
+String uuid_of(Bytes bytes, unsigned version)
+{
+    bytes[6] = static_cast<std::uint8_t>(version << 4 | (bytes[6] & 0x0FU));
+    bytes[8] = static_cast<std::uint8_t>(0x80 | (bytes[8] & 0x3F));
+    return hex_encode(bytes)
+        .to_std()
+        .insert(20, 1, '-')
+        .insert(16, 1, '-')
+        .insert(12, 1, '-')
+        .insert(8, 1, '-');
+}
+
+void expect_of_openssl(bool has_worked)
+{
+    if (!has_worked) {
+        panic("", "OpenSSL does not work; see to its configuration", {});
+    }
+}
+
+} // namespace
+
+Bytes crypto_sha256(TextOrBytes data)
+{
+    Bytes digest(std::string(32, '\0'));
+    expect_of_openssl(
+        EVP_Digest(data.data(), data.size(), &digest[0], nullptr, EVP_sha256(), nullptr) == 1);
+    return digest;
+}
+
+Bytes crypto_hmac_sha256(TextOrBytes key, TextOrBytes data)
+{
+    Bytes digest(std::string(32, '\0'));
+    expect_of_openssl(EVP_Q_mac(nullptr, "HMAC", nullptr, "SHA256", nullptr,
+                                key.empty() ? "" : key.data(), key.size(),
+                                reinterpret_cast<unsigned char const*>(data.data()), data.size(),
+                                &digest[0], 32, nullptr) != nullptr);
+    return digest;
+}
+
+bool crypto_equal(TextOrBytes one, TextOrBytes other)
+{
+    return one.size() == other.size() && CRYPTO_memcmp(one.data(), other.data(), one.size()) == 0;
+}
+
+Bytes crypto_random(Index count)
+{
+    Bytes made(List<std::uint8_t>::filled(0, count));
+    detail::Cell const* const cell = detail::current().cell;
+    if (cell != nullptr && cell->runtime->executor() != nullptr) {
+        for (std::int64_t i = 0; i < made.len(); ++i) {
+            made[i] = static_cast<std::uint8_t>(cell->runtime->random().next() >> 32);
+        }
+    } else if (!made.is_empty()) {
+        expect_of_openssl(RAND_bytes_ex(nullptr, &made[0], made.view().size(), 0) == 1);
+    }
+    return made;
+}
+
+String uuid_v4()
+{
+    return uuid_of(crypto_random(16), 4);
+}
+
+String uuid_v7()
+{
+    Bytes bytes = crypto_random(16);
+    for (std::int64_t time = now().millis(), i = 5; i >= 0; --i, time >>= 8) {
+        bytes[i] = static_cast<std::uint8_t>(time);
+    }
+    return uuid_of(bytes, 7);
+}
+
+} // namespace janus

@@ -1,0 +1,105 @@
+// URLs (RFC 3986) and the fields of forms.
+
+#include <boost/url.hpp>
+#include <boost/url/src.hpp>
+
+#include <janus/encoding.hpp>
+
+namespace janus {
+
+namespace {
+
+namespace urls = boost::urls;
+
+// People and servers write more than the grammar allows: letters of any language, `a[]=1`.
+Result<urls::url, DecodeError> read_url(std::string_view text)
+{
+    constexpr urls::grammar::lut_chars kept =
+        urls::pchars + urls::grammar::lut_chars("/?#% \t\r\n");
+    std::size_t const host = text.find("//");
+    std::size_t const path = host == text.npos || host != text.find_first_of("/?#")
+                                 ? 0
+                                 : std::min(text.find_first_of("/?#", host + 2), text.size());
+    std::string strict(text.substr(0, path));
+    for (char const& one : text.substr(path)) {
+        strict += kept(one) ? std::string(1, one) : url_encode(std::string_view(&one, 1)).to_std();
+    }
+    auto const parsed = urls::parse_uri_reference(strict);
+    if (!parsed) {
+        return DecodeError{DecodeError::Invalid{{}, "not a URL"}};
+    }
+    return urls::url(*parsed);
+}
+
+} // namespace
+
+Result<Url, DecodeError> url_parse(String const& text)
+{
+    auto const url = read_url(text);
+    auto const of = [](auto const& part) {
+        return String(std::string_view(part.data(), part.size()));
+    };
+    if (url.is_error() || !url->has_scheme()) {
+        return DecodeError{DecodeError::Invalid{{}, "not a URL"}};
+    }
+    std::int64_t const port = url->port().empty()
+                                  ? urls::default_port(url->scheme_id())
+                                  : of(url->port()).parse_int().unwrap_or(INT64_MAX);
+    if (port > 65'535) {
+        return DecodeError{DecodeError::Invalid{"port", "above 65535"}};
+    }
+    return Url{
+        of(url->scheme()).to_lower(), url->userinfo(),          url->host_address(),        port,
+        of(url->encoded_path()),      of(url->encoded_query()), of(url->encoded_fragment())};
+}
+
+Result<String, DecodeError> url_join(String const& base, String const& reference)
+{
+    auto const from = read_url(base), to = read_url(reference);
+    urls::url joined;
+    if (from.is_error() || to.is_error() || !urls::resolve(*from, *to, joined)) {
+        return DecodeError{DecodeError::Invalid{{}, "not a URL"}};
+    }
+    return String(std::string_view(joined.buffer()));
+}
+
+String url_encode(String const& text)
+{
+    return urls::encode(text.view(), urls::unreserved_chars);
+}
+
+String url_decode(String const& text)
+{
+    std::string decoded;
+    for (std::string_view rest = text; !rest.empty();) {
+        Bytes const escaped =
+            rest[0] == '%' ? hex_decode(rest.substr(1, 2)).unwrap_or(Bytes()) : Bytes();
+        decoded += escaped.is_empty() ? rest[0] : escaped.view()[0];
+        rest.remove_prefix(escaped.is_empty() ? 1 : 3);
+    }
+    return decoded;
+}
+
+String url_query(HashMap<String, String> const& fields)
+{
+    String text;
+    for (auto const& [name, value] : fields) {
+        text += String(text.is_empty() ? "" : "&") + url_encode(name) + "=" + url_encode(value);
+    }
+    return text;
+}
+
+HashMap<String, String> url_parse_query(String const& text)
+{
+    HashMap<String, String> fields;
+    for (String const& field : text.replace("+", " ").split("&")) {
+        if (std::int64_t const mark = field.index_of("=").unwrap_or(field.len());
+            !field.is_empty()) {
+            fields.set(url_decode(field.substring(0, mark)),
+                       url_decode(field.substring(std::min(mark + 1, field.len()))));
+        }
+    }
+    return fields;
+}
+
+} // namespace janus

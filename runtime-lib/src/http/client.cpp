@@ -1,0 +1,168 @@
+// Requests of ours: whole ones, which follow redirects, and those in parts.
+
+#include "http/client_exchange.hpp"
+
+namespace janus {
+
+namespace detail {
+
+namespace {
+
+struct WholeRequest {
+    String method;
+    String url;
+    HashMap<String, String> headers;
+    String body;
+    String tls;
+
+    // False if the answer leads nowhere else.
+    bool follow(HttpResponse const& response)
+    {
+        Option<String> const location = response.header("location");
+        std::int64_t const status = response.status;
+        if (!location || status < 301 || status > 308 || (status > 303 && status < 307)) {
+            return false;
+        }
+        Url const from = url_parse(url).unwrap_or(Url());
+        url = url_join(url, *location).unwrap_or(String());
+        Url const to = url_parse(url).unwrap_or(Url());
+        if ((status == 303 && method != "HEAD") || (status < 303 && method == "POST")) {
+            method = "GET";
+            body = String();
+            drop_headers("content-type");
+        }
+        if (std::tie(from.scheme, from.host, from.port) != std::tie(to.scheme, to.host, to.port)) {
+            drop_headers("authorization,proxy-authorization,cookie,host");
+        }
+        return true;
+    }
+
+    void drop_headers(String const& names)
+    {
+        for (String const& name : headers.keys()) {
+            if (has_token(names, name)) {
+                headers.remove(name);
+            }
+        }
+    }
+};
+
+Task<HttpResponse> exchange_whole(ClientExchange& exchange, String body, bool may_reuse)
+{
+    auto connecting = exchange.connect(may_reuse);
+    co_await connecting;
+    auto writing = exchange.write(body, true);
+    co_await writing;
+    auto beginning = exchange.read_head();
+    HttpResponse response = co_await beginning;
+    while (response.body.len() <= 256 << 20) {
+        auto reading = exchange.read_part();
+        std::string const part = co_await reading;
+        if (part.empty()) {
+            co_return response;
+        }
+        response.body += part;
+    }
+    fail_because("the answer has more than 256 MiB; read it in parts, with http.open");
+}
+
+Task<HttpResponse> fetch(WholeRequest request, std::int64_t timeout, std::int64_t redirects)
+{
+    Deadline const deadline = deadline_in(timeout);
+    bool may_reuse = true;
+    for (std::int64_t followed = 0; followed <= std::max<std::int64_t>(redirects, 0);) {
+        ClientExchange exchange(request.method, request.url, request.headers, request.tls);
+        exchange.deadline = deadline;
+        try {
+            auto exchanging = exchange_whole(exchange, request.body, may_reuse);
+            HttpResponse const response = co_await exchanging;
+            if (redirects <= 0 || !request.follow(response)) {
+                co_return response;
+            }
+            ++followed;
+        } catch (NetFailure const&) {
+            if (!exchange.may_repeat()) {
+                throw;
+            }
+            may_reuse = false;
+        }
+    }
+    fail_because("more than " + std::to_string(redirects) + " redirects");
+}
+
+Task<HttpCall> open_call(WholeRequest request, std::int64_t timeout)
+{
+    auto const exchange =
+        std::make_shared<ClientExchange>(request.method, request.url, request.headers, request.tls);
+    exchange->deadline = deadline_in(exchange->timeout = timeout);
+    auto connecting = exchange->connect(false); // it could not be repeated
+    co_await connecting;
+    co_return HttpCall(exchange);
+}
+
+template <class T>
+Task<T> step_of(std::shared_ptr<ClientExchange> exchange,
+                std::function<Task<T>(ClientExchange&)> step)
+{
+    if (exchange == nullptr) {
+        fail_with(NetError::BadUrl{});
+    }
+    AtExit const alone = use_alone(exchange->is_used);
+    exchange->deadline = deadline_in(exchange->timeout);
+    Task<T> stepping = step(*exchange);
+    co_return co_await stepping;
+}
+
+Task<Option<String>> next_part(ClientExchange& exchange)
+{
+    auto reading = exchange.read_part();
+    std::string const part = co_await reading;
+    co_return part.empty() ? Option<String>() : String(part);
+}
+
+} // namespace
+
+} // namespace detail
+
+NetTask<HttpResponse> http_request(String method, String url, HashMap<String, String> headers,
+                                   String body, std::int64_t timeout, String tls,
+                                   std::int64_t redirects)
+{
+    return detail::as_result(detail::fetch({method, url, headers, body, tls}, timeout, redirects));
+}
+
+NetTask<HttpResponse> http_get(String url, std::int64_t timeout, String tls)
+{
+    return http_request("GET", url, {}, {}, timeout, tls);
+}
+
+NetTask<HttpResponse> http_post(String url, String body, String content_type, std::int64_t timeout,
+                                String tls)
+{
+    return http_request("POST", url, {{"content-type", content_type}}, body, timeout, tls);
+}
+
+NetTask<HttpCall> http_open(String method, String url, HashMap<String, String> headers,
+                            std::int64_t timeout, String tls)
+{
+    return detail::as_result(detail::open_call({method, url, headers, {}, tls}, timeout));
+}
+
+NetTask<> HttpCall::write(String const& part) const
+{
+    return detail::as_result(detail::step_of<void>(
+        exchange_, [part](auto& exchange) { return exchange.write(part, false); }));
+}
+
+NetTask<HttpResponse> HttpCall::response() const
+{
+    return detail::as_result(
+        detail::step_of<HttpResponse>(exchange_, &detail::ClientExchange::read_head));
+}
+
+NetTask<Option<String>> HttpCall::read() const
+{
+    return detail::as_result(detail::step_of<Option<String>>(exchange_, &detail::next_part));
+}
+
+} // namespace janus

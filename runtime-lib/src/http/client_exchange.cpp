@@ -1,0 +1,151 @@
+#include "http/client_exchange.hpp"
+
+#include "actor/pledge.hpp"
+
+namespace janus::detail {
+
+ClientExchange::ClientExchange(String method, String const& url, HashMap<String, String> headers,
+                               String const& tls)
+    : method_(std::move(method))
+{
+    require(Pledge::net_connect);
+    Url const place = url_parse(url).unwrap_or(Url());
+    if ((place.scheme != "http" && place.scheme != "https") || !are_safe(headers) ||
+        !are_safe({{method_, place.host}})) {
+        fail_with(NetError::BadUrl{});
+    }
+    bool const is_secure = place.scheme == "https";
+    to_ = {place.host.to_std(), place.port,
+           !is_secure       ? ""
+           : tls.is_empty() ? "system"
+                            : tls.to_std()};
+    String host = place.host.contains(":") ? String("[") + place.host + "]" : place.host;
+    host += place.port == (is_secure ? 443 : 80) ? "" : ':' + std::to_string(place.port);
+    HashMap<String, String> all{{"host", host}, {"user-agent", "janus"}};
+    if (!place.user.is_empty()) {
+        all.set("authorization", String("Basic ") + base64_encode(place.user, false));
+    }
+    for (auto const& [name, value] : headers) {
+        all.set(name.to_lower(), value);
+    }
+    head_ = (method_ + (place.path.is_empty() ? " /" : " ") + place.path +
+             (place.query.is_empty() ? "" : "?") + place.query + " HTTP/1.1\r\n")
+                .to_std();
+    append_headers(head_, all);
+}
+
+Task<> ClientExchange::connect(bool may_reuse)
+{
+    connection_ = may_reuse ? network_.reuse(to_) : nullptr;
+    was_reused_ = connection_ != nullptr;
+    if (!was_reused_) {
+        auto dialling = network_.dial(to_, deadline);
+        connection_ = co_await dialling;
+    }
+}
+
+Task<> ClientExchange::write(String part, bool is_last)
+{
+    if (std::exchange(is_written_, is_written_ || is_last)) {
+        fail_because("the request has been sent");
+    }
+    auto storing = earlier_turns_stored();
+    co_await storing;
+    std::string out = std::exchange(head_, {});
+    if (is_last && !out.empty()) {
+        bool const has_body =
+            !part.is_empty() || method_ == "POST" || method_ == "PUT" || method_ == "PATCH";
+        out += has_body ? "content-length: " + std::to_string(part.len()) + "\r\n\r\n" : "\r\n";
+        out += part.view();
+    } else {
+        out += out.empty() ? "" : "transfer-encoding: chunked\r\n\r\n";
+        if (is_last || !part.is_empty()) {
+            append_chunk(out, part);
+        }
+    }
+    connection_->stream().write(out);
+    // The answer is read while the last part leaves: a server that does not want it says so.
+    if (!is_last) {
+        auto sending = connection_->sent(timeout);
+        co_await sending;
+    }
+}
+
+bool ClientExchange::parse()
+try {
+    std::size_t const used = reader_->read(connection_->unread());
+    connection_->consume(used);
+    return used != 0;
+} catch (BadMessage const& bad) {
+    fail_because(bad.why);
+}
+
+Task<> ClientExchange::receive()
+{
+    auto receiving = connection_->receive(deadline);
+    if (bool const goes_on = co_await receiving; goes_on) {
+        co_return;
+    }
+    if (!connection_->failure().empty()) {
+        fail_because(connection_->failure());
+    }
+    try {
+        reader_->read_end();
+    } catch (BadMessage const&) {
+        fail_because("the server has hung up before the end of its answer");
+    }
+}
+
+Task<HttpResponse> ClientExchange::read_head()
+{
+    if (!is_written_) {
+        auto ending = write({}, true);
+        co_await ending;
+    }
+    for (;;) {
+        bool const has_head = reader_ && reader_->is_header_done();
+        if (has_head && (reader_->message.status >= 200 || reader_->message.status == 101)) {
+            co_return reader_->message;
+        }
+        if (has_head || !reader_) { // that was only a word in between
+            reader_.emplace(HttpLimits{.max_head = 1 << 20, .max_body = INT64_MAX});
+            reader_->skip(method_ == "HEAD");
+        }
+        if (!parse()) {
+            auto receiving = receive();
+            co_await receiving;
+        }
+    }
+}
+
+Task<std::string> ClientExchange::read_part()
+{
+    auto beginning = read_head();
+    co_await beginning;
+    while (!reader_->is_done() && reader_->body.empty()) {
+        if (!parse()) {
+            auto receiving = receive();
+            co_await receiving;
+        }
+    }
+    if (auto const done = reader_->is_done() ? take_connection() : nullptr) {
+        if (done->stream().unsent() != 0 && reader_->message.status >= 300) {
+            done->stream().abort();
+        } else if (done->stream().unsent() != 0) { // who has accepted the request wants all of it
+            auto sending = done->sent(deadline - now_milliseconds(current_cell()));
+            co_await sending;
+        } else if (reader_->keep_alive() && reader_->message.status != 101 &&
+                   done->unread().empty()) {
+            network_.keep(to_, done);
+        }
+    }
+    co_return std::exchange(reader_->body, {});
+}
+
+bool ClientExchange::may_repeat() const
+{
+    return was_reused_ && reader_ && !reader_->got_some() && connection_->has_ended() &&
+           has_token(String("GET,HEAD,OPTIONS,PUT,DELETE"), method_);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,54 @@
+#pragma once
+// MessageReader: one request or answer from bytes that come in pieces, with the parser of Beast. It
+// does no input or output, and any bytes are safe. One thread at a time uses it.
+
+#include <boost/beast/http/basic_parser.hpp>
+
+#include <janus/http.hpp>
+
+namespace janus::detail {
+
+// Why bytes are no message, and what a server says to that.
+struct BadMessage {
+    unsigned status;
+    std::string why;
+};
+
+template <bool is_request>
+class MessageReader final : public boost::beast::http::basic_parser<is_request> {
+public:
+    explicit MessageReader(HttpLimits const& limits);
+
+    // Gives how many it has used. It stops behind the head. Throws BadMessage.
+    std::size_t read(std::string_view bytes);
+    void read_end();
+
+    std::conditional_t<is_request, HttpRequest, HttpResponse> message; // without
+    std::string body;                                                  // what has come of this
+    int version = 11;
+
+private:
+    using Text = boost::beast::string_view;
+    using Code = boost::beast::error_code;
+
+    void check(Code const& error) const;
+
+    void on_request_impl(boost::beast::http::verb, Text method, Text target, int, Code&) override;
+    void on_response_impl(int status, Text, int, Code&) override;
+    void on_field_impl(boost::beast::http::field, Text name, Text value, Code&) override;
+    void on_header_impl(Code&) override { has_head_ = true; }
+    void on_body_init_impl(boost::optional<std::uint64_t> const&, Code&) override {}
+    std::size_t on_body_impl(Text part, Code&) override;
+    void on_chunk_header_impl(std::uint64_t, Text, Code&) override {}
+    std::size_t on_chunk_body_impl(std::uint64_t, Text part, Code& error) override
+    {
+        return on_body_impl(part, error);
+    }
+    void on_finish_impl(Code&) override {}
+
+    HttpLimits const limits_;
+    std::size_t head_size_ = 0;
+    bool has_head_ = false;
+};
+
+} // namespace janus::detail

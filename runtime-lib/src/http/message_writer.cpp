@@ -1,0 +1,91 @@
+#include "http/message_writer.hpp"
+
+#include <fmt/core.h>
+
+namespace janus::detail {
+
+bool is_one_line(std::string_view text)
+{
+    return std::ranges::none_of(text,
+                                [](char one) { return one == '\r' || one == '\n' || one == 0; });
+}
+
+bool are_safe(HashMap<String, String> const& headers)
+{
+    for (auto const& [name, value] : headers) {
+        if (name.is_empty() || !is_one_line(value) ||
+            std::ranges::any_of(name.view(), [](char one) { return one <= ' ' || one == ':'; })) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool has_token(Option<String> const& header, std::string_view token)
+{
+    return header && header->split(",").any(
+                         [&](String const& one) { return one.trim().equals_ignore_case(token); });
+}
+
+HttpResponse refusal(std::int64_t status, std::string const& why)
+{
+    return http_response(status, why + '\n', "text/plain; charset=utf-8");
+}
+
+void append_headers(std::string& out, HashMap<String, String> const& headers)
+{
+    for (auto const& [name, value] : headers) {
+        if (!name.equals_ignore_case("content-length") &&
+            !name.equals_ignore_case("transfer-encoding")) {
+            out.append(name.view()).append(": ").append(value.view()).append("\r\n");
+        }
+    }
+}
+
+void append_chunk(std::string& out, std::string_view part)
+{
+    out.append(fmt::format("{:x}\r\n", part.size())).append(part).append("\r\n");
+}
+
+AtExit use_alone(std::atomic<bool>& is_used)
+{
+    if (is_used.exchange(true)) {
+        fail_because("it is over, or somebody else is using it");
+    }
+    return AtExit(nullptr, [&is_used](void*) { is_used = false; });
+}
+
+Task<> BodyWriter::write(std::shared_ptr<BodyWriter> self, String part)
+{
+    auto const connection = self ? self->connection_.lock() : nullptr;
+    if (connection == nullptr) {
+        fail_because("the answer is over");
+    }
+    AtExit const alone = use_alone(self->is_used_);
+    self->has_failed = true;
+    for (std::string_view rest = part.view(); !rest.empty();) {
+        std::string_view const next = rest.substr(0, 4 * Connection::part);
+        rest.remove_prefix(next.size());
+        std::string chunk;
+        if (self->is_chunked_) {
+            append_chunk(chunk, next);
+        }
+        connection->stream().write(self->is_chunked_ ? chunk : next);
+        auto sending = connection->sent(self->timeout_);
+        co_await sending;
+    }
+    self->has_failed = false;
+}
+
+bool BodyWriter::end()
+{
+    if (is_used_.exchange(true) || has_failed) {
+        return false;
+    }
+    if (is_chunked_) {
+        connection_.lock()->stream().write("0\r\n\r\n");
+    }
+    return true;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,166 @@
+// What a handler takes from a request, and the answers that it can make.
+
+#include <janus/encoding.hpp>
+#include <janus/http.hpp>
+
+#include "http/message_writer.hpp"
+
+namespace janus {
+
+namespace {
+
+// Of `a=1; b="2"`.
+Option<String> parameter_in(String const& list, String const& name)
+{
+    for (String const& part : list.split(";")) {
+        if (String const pair = part.trim(); pair.starts_with(name + "=")) {
+            String const value = pair.substring(name.len() + 1);
+            bool const is_quoted =
+                value.len() > 1 && value.starts_with("\"") && value.ends_with("\"");
+            return is_quoted ? value.substring(1, value.len() - 1) : value;
+        }
+    }
+    return none;
+}
+
+Option<String> cookie_in(String const& list, String const& name)
+{
+    Option<String> const value = parameter_in(list, url_encode(name));
+    return value ? url_decode(*value) : value;
+}
+
+// RFC 7578.
+HashMap<String, String> parts_of(String const& body, String const& boundary)
+{
+    HashMap<String, String> fields;
+    for (String const& part : (String("\r\n") + body).split(String("\r\n--") + boundary)) {
+        if (Option<std::int64_t> const end = part.index_of("\r\n\r\n")) {
+            if (auto const name =
+                    parameter_in(part.substring(0, *end).replace("\r\n", ";"), "name")) {
+                fields.set(*name, part.substring(*end + 4));
+            }
+        }
+    }
+    return fields;
+}
+
+class EventStream final : public detail::Framing {
+public:
+    explicit EventStream(bool is_chunked) : is_chunked_(is_chunked) {}
+
+    Step read(std::string_view bytes) override { return {bytes.size()}; }
+    void write(std::string& out, detail::Outgoing const& message) const override
+    {
+        std::string event;
+        for (auto const& [field, value] :
+             {std::pair{"event: ", message.name}, {"id: ", message.id}}) {
+            if (!value.empty()) {
+                event.append(field).append(value.substr(0, value.find_first_of("\r\n"))) += '\n';
+            }
+        }
+        String const data = String(message.data).replace("\r\n", "\n").replace("\r", "\n");
+        out += framed(event + "data: " + data.replace("\n", "\ndata: ").to_std() + "\n\n");
+    }
+    std::string ping() const override { return framed(":\n\n"); }
+    std::string goodbye(NetEvent::Closed const&) const override { return framed({}); }
+
+private:
+    std::string framed(std::string text) const
+    {
+        if (is_chunked_) {
+            detail::append_chunk(text, std::exchange(text, {}));
+        }
+        return text;
+    }
+
+    bool const is_chunked_;
+};
+
+} // namespace
+
+List<String> HttpRequest::segments() const
+{
+    return path.split("/")
+        .filter([](String const& one) { return !one.is_empty(); })
+        .map(&url_decode);
+}
+
+HashMap<String, String> HttpRequest::params() const
+{
+    return url_parse_query(query);
+}
+
+HashMap<String, String> HttpRequest::form() const
+{
+    auto const boundary = parameter_in(header("content-type").unwrap_or(""), "boundary");
+    return boundary ? parts_of(body, *boundary) : url_parse_query(body);
+}
+
+Option<String> HttpRequest::cookie(String const& name) const
+{
+    return cookie_in(header("cookie").unwrap_or(""), name);
+}
+
+HttpResponse HttpResponse::with_header(String const& name, String const& value) const
+{
+    HttpResponse made = *this;
+    made.headers.set(name.to_lower(), value);
+    return made;
+}
+
+HttpResponse HttpResponse::with_cookie(String const& name, String const& value,
+                                       String const& attributes) const
+{
+    HttpResponse made = *this;
+    made.set_cookies.push(url_encode(name) + "=" + url_encode(value) + "; " + attributes);
+    return made;
+}
+
+Option<String> HttpResponse::cookie(String const& name) const
+{
+    String all;
+    for (String const& line : set_cookies) {
+        all += line.split(";")[0] + ";";
+    }
+    return cookie_in(all, name);
+}
+
+NetTask<> HttpBody::write(String const& part) const
+{
+    return detail::as_result(detail::BodyWriter::write(writer_, part));
+}
+
+HttpResponse http_response(std::int64_t status, String const& body, String const& content_type)
+{
+    // Most answers have the type of the one before, and copies of a map share it.
+    thread_local std::pair<String, HashMap<String, String>> last;
+    if (last.first != content_type || last.second.is_empty()) {
+        last = {content_type, {{"content-type", content_type}}};
+    }
+    return {status, last.second, body};
+}
+
+HttpResponse http_redirect(String const& location, std::int64_t status)
+{
+    return {status, {{"location", location}}, {}};
+}
+
+HttpResponse http_stream(HttpProducer produce, String const& content_type, std::int64_t status)
+{
+    HttpResponse made = http_response(status, {}, content_type);
+    made.sequel = std::make_shared<detail::HttpSequel>(detail::HttpSequel{std::move(produce)});
+    return made;
+}
+
+HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox)
+{
+    HttpResponse made{
+        200, {{"content-type", "text/event-stream"}, {"cache-control", "no-cache"}}, {}};
+    made.sequel = std::make_shared<detail::HttpSequel>(detail::HttpSequel{
+        .framing = [](bool is_chunked) { return std::make_unique<EventStream>(is_chunked); },
+        .settings = {.slow = slow, .outbox = outbox, .ping = 15'000, .was_accepted = true},
+        .accept = std::move(accept)});
+    return made;
+}
+
+} // namespace janus

@@ -1,0 +1,126 @@
+// A server: its port, a task for each connection, and how it ends.
+
+#include <janus/nursery.hpp>
+#include <janus/spawn.hpp>
+
+#include "http/server_connection.hpp"
+
+namespace janus {
+
+namespace {
+
+Task<> finish(Nursery answering)
+{
+    BlockExit exit;
+    auto closing = answering.close(exit);
+    co_await closing;
+}
+
+Task<> cancel_later(Nursery answering)
+{
+    auto sleeping = sleep(milliseconds(detail::current_runtime().shutdown_milliseconds()));
+    co_await sleeping;
+    answering.cancel();
+}
+
+// For who was told to give up: it has as long as an actor that is to stop.
+Task<> finish_soon(Nursery answering)
+{
+    Shield const shield;
+    SpawnedTask<> const alarm = spawn_task([answering] { return cancel_later(answering); });
+    auto finishing = finish(answering);
+    co_await finishing;
+    alarm.cancel();
+}
+
+Task<> serve_all(std::shared_ptr<HttpServer::State> server, HttpHandler handler, Handling handling)
+{
+    if (server == nullptr) {
+        co_return;
+    }
+    std::shared_ptr<detail::Serving> const serving(new detail::Serving{server, handler});
+    Nursery const answering = open_nursery();
+    std::exception_ptr interrupted;
+    try {
+        ++server->servings;
+        detail::AtExit const counted(nullptr, [&](void*) { --server->servings; });
+        for (;;) {
+            auto waiting = server->acceptor->next();
+            std::shared_ptr<detail::Connection> connection = co_await waiting;
+            if (connection == nullptr) {
+                break;
+            }
+            auto work = [task = detail::serve_connection(
+                             serving, std::move(connection))]() mutable { return std::move(task); };
+            handling == Handling::in_parallel ? answering.spawn(std::move(work))
+                                              : answering.spawn_sharing(std::move(work));
+        }
+    } catch (...) {
+        interrupted = std::current_exception();
+        serving->is_over = true;
+        // Somebody else may serve next, unless the program ends.
+        detail::current_runtime().is_ending() ? server->acceptor->stop()
+                                              : server->acceptor->wake_all();
+    }
+    auto finishing = interrupted ? finish_soon(answering) : finish(answering);
+    co_await finishing;
+    if (interrupted) {
+        std::rethrow_exception(interrupted);
+    }
+}
+
+Task<HttpServer> open_server(std::int64_t port, String address, String tls, std::int64_t most,
+                             HttpLimits limits)
+{
+    std::shared_ptr<HttpServer::State> const state(
+        new HttpServer::State{detail::Acceptor::open(port, address, tls, most), limits});
+    co_return HttpServer(state);
+}
+
+} // namespace
+
+std::int64_t HttpServer::port() const
+{
+    return state_ ? state_->acceptor->port() : 0;
+}
+
+void HttpServer::stop() const
+{
+    if (state_) {
+        state_->acceptor->stop();
+    }
+}
+
+String HttpServer::to_text() const
+{
+    return "HttpServer(" + std::to_string(port()) + ")";
+}
+
+NetTask<> HttpServer::serve(HttpHandler handler, Handling handling) const
+{
+    return detail::as_result(serve_all(state_, std::move(handler), handling));
+}
+
+NetTask<HttpServer> http_listen(std::int64_t port, String address, std::int64_t max_head,
+                                std::int64_t max_body, std::int64_t timeout, String tls,
+                                std::int64_t max_connections)
+{
+    return detail::as_result(
+        open_server(port, address, tls, max_connections, {max_head, max_body, timeout}));
+}
+
+NetTask<> http_serve(std::int64_t port, HttpHandler handler, std::int64_t max_head,
+                     std::int64_t max_body, std::int64_t timeout, String tls,
+                     std::int64_t max_connections, Handling handling)
+{
+    auto listening = http_listen(port, "::", max_head, max_body, timeout, tls, max_connections);
+    Result<HttpServer, NetError> server = co_await listening;
+    if (server.is_error()) {
+        co_return std::move(server).failure();
+    }
+    auto serving = server->serve(handler, handling);
+    Result<void, NetError> done = co_await serving;
+    co_return done;
+}
+
+} // namespace janus

@@ -1,0 +1,329 @@
+#include "http/server_connection.hpp"
+
+#include <boost/beast/http/status.hpp>
+
+#include <janus/encoding.hpp>
+
+#include "actor/extras.hpp"
+#include "http/message_reader.hpp"
+#include "http/message_writer.hpp"
+#include "net/socket_body.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Long, for few clients repeat a request that meets the end of it.
+constexpr std::int64_t longest_idle = 300'000;
+constexpr std::int64_t bodies_at_a_time = 8; // of the largest size
+
+[[gnu::noinline]] void append_date(std::string& out, Runtime& runtime)
+{
+    thread_local std::pair<std::int64_t, String> last{-1, {}};
+    if (std::int64_t const second = runtime.clock().wall_nanoseconds() / 1'000'000'000;
+        second != last.first) {
+        last = {second, date_to_http(Timestamp::from_milliseconds(second * 1'000))};
+    }
+    out.append("Date: ").append(last.second.view()).append("\r\n");
+}
+
+class ServerConnection {
+public:
+    ServerConnection(std::shared_ptr<Serving> serving, std::shared_ptr<Connection> connection)
+        : serving_(std::move(serving)), connection_(std::move(connection))
+    {}
+    ~ServerConnection()
+    {
+        hold_body(0);
+        if (is_between_requests_) {
+            server_.acceptor->give_back(connection_);
+        } else if (owes_answer_) {
+            keeps_alive_ = false;
+            write_head(refusal(503, "nobody answers at the moment"));
+        }
+    }
+
+    Task<> run()
+    {
+        for (keeps_alive_ = true; keeps_alive_;) {
+            is_between_requests_ = true;
+            connection_->idle_since = runtime_.coarse_milliseconds();
+            connection_->set_reader(&current_cell());
+            WaitUntil coming(connection_->idle_since + longest_idle, [this] {
+                return !connection_->unread().empty() || connection_->has_news() ||
+                       serving_->is_over || server_.acceptor->is_stopped();
+            });
+            co_await coming;
+            if (serving_->is_over && !server_.acceptor->is_stopped()) {
+                co_return;
+            }
+            is_between_requests_ = false;
+            if (connection_->unread().empty() &&
+                (connection_->fetch(), connection_->unread().empty())) {
+                co_return; // without a word: curl would take it for the answer to its next request
+            }
+            auto exchanging = exchange();
+            co_await exchanging;
+            if ((is_between_requests_ = keeps_alive_ && server_.servings > 1)) {
+                co_return; // it is another one's turn
+            }
+        }
+        if (connection_ != nullptr) {
+            auto leaving = leave();
+            co_await leaving;
+        }
+    }
+
+private:
+    Task<> exchange()
+    {
+        HttpResponse response;
+        bool const had_no_length = std::exchange(has_no_length_, false);
+        keeps_alive_ = is_head_ = false;
+        try {
+            auto reading = read_request();
+            HttpRequest request = co_await reading;
+            method_ = request.method;
+            path_ = request.path;
+            owes_answer_ = true;
+            auto handling = serving_->handler(std::move(request));
+            Result<HttpResponse, Error> result = co_await handling;
+            if (result.is_error()) {
+                throw EscapedError(result.error(), result.where());
+            }
+            check(response = *std::move(result));
+        } catch (BadMessage const& bad) {
+            if (bad.status == 400 && had_no_length) {
+                runtime_.warn("http: no request follows " + method_.to_std() +
+                              ": its client may have sent a body without a length");
+            }
+            response = refusal(bad.status, bad.why);
+        } catch (NetFailure const&) {
+            response = refusal(408, "the request took too long");
+        } catch (...) {
+            report_handler();
+            response = http_response(500, "", "text/plain; charset=utf-8");
+        }
+        owes_answer_ = false;
+        hold_body(0);
+        if (!write_head(response)) {
+            auto sending = send_body(std::move(response));
+            co_await sending;
+        }
+        end_tasks(*current_cell().extras);
+        if (connection_ != nullptr && connection_->stream().unsent() != 0) {
+            auto sending = connection_->sent(server_.limits.timeout);
+            co_await sending;
+        }
+    }
+
+    // In a `catch`. A handler that fails has failed one request.
+    void report_handler() const
+    {
+        if (must_cancel(current_cell())) {
+            throw Cancelled();
+        }
+        report_failure(std::current_exception(), serving_->who,
+                       "answering " + method_.to_std() + ' ' + path_.to_std());
+    }
+
+    static void check(HttpResponse const& response)
+    {
+        if (response.status > 999 || (response.status < 200 && !response.sequel)) {
+            panic("", "an answer cannot have the status " + std::to_string(response.status), {});
+        }
+        if (!are_safe(response.headers) ||
+            !std::ranges::all_of(response.set_cookies, &is_one_line)) {
+            panic("", "a header of the answer has a line break, or no proper name", {});
+        }
+    }
+
+    // Each part has its deadline: a slow client is welcome, one byte a second is not.
+    Task<HttpRequest> read_request()
+    {
+        MessageReader<true> reader(server_.limits);
+        Deadline deadline = 0;
+        for (std::size_t punctual = 0;;) {
+            bool const had_head = reader.is_header_done();
+            connection_->consume(reader.read(connection_->unread()));
+            if (!had_head && reader.is_header_done()) {
+                take_head(reader);
+                continue;
+            }
+            if (!hold_body(std::ssize(reader.body))) {
+                throw BadMessage{503, "too many bodies at a time"};
+            }
+            if (reader.is_done()) {
+                break;
+            }
+            if (reader.body.size() >= punctual) {
+                punctual = reader.body.size() + Connection::part;
+                deadline = deadline_in(server_.limits.timeout);
+            }
+            auto receiving = connection_->receive(deadline);
+            if (bool const goes_on = co_await receiving; !goes_on) {
+                reader.read_end();
+            }
+        }
+        keeps_alive_ = reader.keep_alive();
+        reader.message.body = reader.body;
+        reader.message.client = connection_->address();
+        co_return std::move(reader.message);
+    }
+
+    void take_head(MessageReader<true> const& reader)
+    {
+        connection_->idle_since = no_deadline;
+        is_old_ = reader.version < 11;
+        is_head_ = reader.message.method == "HEAD";
+        has_no_length_ = !reader.chunked() && !reader.content_length();
+        auto const& headers = reader.message.headers;
+        if (auto const coding = headers.get("transfer-encoding");
+            coding && (is_old_ || !coding->equals_ignore_case("chunked"))) {
+            throw BadMessage{400, "the only transfer coding is chunked"};
+        }
+        if (auto const expected = is_old_ ? none : headers.get("expect")) {
+            if (!expected->equals_ignore_case("100-continue")) {
+                throw BadMessage{417, "only 100-continue can be expected"};
+            }
+            if (!reader.is_done() && connection_->unread().empty()) {
+                connection_->stream().write("HTTP/1.1 100 Continue\r\n\r\n");
+            }
+        }
+    }
+
+    // False if that is more than all may hold together.
+    bool hold_body(std::int64_t size)
+    {
+        std::int64_t const more = size - std::exchange(held_, size);
+        return more == 0 || (server_.bodies += more) / bodies_at_a_time <= server_.limits.max_body;
+    }
+
+    // With the body, if that is small. True if nothing is left to send.
+    bool write_head(HttpResponse const& response)
+    {
+        HttpSequel const* const sequel = response.sequel.get();
+        bool const upgrades = response.status == 101;
+        bool const has_body = !upgrades && response.status != 204 && response.status != 304;
+        std::optional<std::uint64_t> const length =
+            sequel ? sequel->length : response.body.view().size();
+        is_chunked_ = has_body && !length && !is_old_;
+        keeps_alive_ = keeps_alive_ && !server_.acceptor->is_stopped() &&
+                       (length || (is_chunked_ && !sequel->framing)) &&
+                       !has_token(response.headers.get("connection"), "close");
+        std::string out;
+        out.reserve(256);
+        out.append(is_old_ ? "HTTP/1.0 " : "HTTP/1.1 ").append(std::to_string(response.status)) +=
+            ' ';
+        out.append(obsolete_reason(
+                       boost::beast::http::int_to_status(static_cast<unsigned>(response.status))))
+            .append("\r\n");
+        if (!response.headers.contains("date")) {
+            append_date(out, runtime_);
+        }
+        append_fields(out, response);
+        out += upgrades        ? ""
+               : !keeps_alive_ ? "Connection: close\r\n"
+               : is_old_       ? "Connection: keep-alive\r\n"
+                               : "Keep-Alive: timeout=120\r\n";
+        if (has_body && length) {
+            out.append("Content-Length: ").append(std::to_string(*length)).append("\r\n");
+        }
+        out += is_chunked_ ? "Transfer-Encoding: chunked\r\n\r\n" : "\r\n";
+        bool const is_small = sequel == nullptr && *length <= Connection::part;
+        bool const goes_on = upgrades || (has_body && !is_head_);
+        connection_->stream().write(goes_on && is_small ? out.append(response.body.view()) : out);
+        return !goes_on || is_small;
+    }
+
+    static void append_fields(std::string& out, HttpResponse const& response)
+    {
+        HashMap<String, String> headers = response.headers;
+        for (String const& cookie : response.set_cookies) {
+            out.append("set-cookie: ").append(cookie.view()).append("\r\n");
+            // An answer that is passed on has them there too, in one line.
+            if (headers.get("set-cookie").unwrap_or("").contains(cookie)) {
+                headers.remove("set-cookie");
+            }
+        }
+        append_headers(out, headers);
+    }
+
+    Task<> send_body(HttpResponse response)
+    {
+        auto const writer =
+            std::make_shared<BodyWriter>(connection_, is_chunked_, server_.limits.timeout);
+        try {
+            if (response.sequel == nullptr) {
+                auto writing = BodyWriter::write(writer, response.body);
+                co_await writing;
+            } else if (HttpSequel const& sequel = *response.sequel; sequel.framing) {
+                auto opening = open_socket(std::move(connection_), sequel.framing(is_chunked_),
+                                           sequel.settings, sequel.accept);
+                co_await opening;
+            } else {
+                auto producing = sequel.produce(HttpBody(writer));
+                if (Result<void, Error> const done = co_await producing; done.is_error()) {
+                    throw EscapedError(done.error(), done.where());
+                }
+            }
+        } catch (...) {
+            if (!writer->has_failed.exchange(true)) { // else the client has left
+                report_handler();
+            }
+        }
+        if (connection_ != nullptr && !writer->end()) {
+            keeps_alive_ = false;
+        }
+    }
+
+    // To close with something unread would take the answer away from the client, so it closes
+    // first, unless it takes too long.
+    Task<> leave()
+    {
+        connection_->stream().finish();
+        connection_->idle_since = runtime_.coarse_milliseconds();
+        Deadline const latest = deadline_in(10'000);
+        for (bool goes_on = true; goes_on;) {
+            connection_->consume(connection_->unread().size());
+            auto receiving = connection_->receive(std::min(latest, deadline_in(1'000)));
+            goes_on = co_await receiving;
+        }
+    }
+
+    std::shared_ptr<Serving> const serving_;
+    std::shared_ptr<Connection> connection_; // null once it is a socket
+    HttpServer::State& server_ = *serving_->server;
+    Runtime& runtime_ = *current_cell().runtime;
+    bool is_between_requests_ = true;
+    bool owes_answer_ = false;
+
+    // Of the last request.
+    String method_;
+    String path_;
+    std::int64_t held_ = 0;
+    bool is_old_ = false; // HTTP/1.0
+    bool is_head_ = false;
+    bool has_no_length_ = false;
+    bool keeps_alive_ = false;
+    bool is_chunked_ = false; // its answer
+};
+
+Task<> run_connection(std::unique_ptr<ServerConnection> connection)
+{
+    try {
+        auto running = connection->run();
+        co_await running;
+    } catch (NetFailure const&) { // the client is gone, or as good as
+    }
+}
+
+} // namespace
+
+Task<> serve_connection(std::shared_ptr<Serving> serving, std::shared_ptr<Connection> connection)
+{
+    return run_connection(
+        std::make_unique<ServerConnection>(std::move(serving), std::move(connection)));
+}
+
+} // namespace janus::detail

@@ -1,0 +1,227 @@
+#include "http/websocket_frames.hpp"
+
+#include <array>
+
+#include <openssl/rand.h>
+#include <zlib.h>
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::string_view deflate_tail{"\0\0\xFF\xFF", 4};
+
+// Until it has more than `most` bytes. Nothing if the input is damaged.
+std::optional<std::string> pump(z_stream& stream, int (*step)(z_stream*, int),
+                                std::string_view input, std::size_t most)
+{
+    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(input.data()));
+    stream.avail_in = static_cast<uInt>(input.size());
+    std::string output;
+    do {
+        std::array<char, 16'384> piece;
+        stream.next_out = reinterpret_cast<Bytef*>(piece.data());
+        stream.avail_out = piece.size();
+        if (int const code = step(&stream, Z_SYNC_FLUSH);
+            code != Z_OK && code != Z_STREAM_END && code != Z_BUF_ERROR) {
+            return std::nullopt;
+        }
+        output.append(piece.data(), piece.size() - stream.avail_out);
+    } while (stream.avail_out == 0 && output.size() <= most);
+    return output;
+}
+
+// With a window of 9 bits, which every other side can take that zlib can serve at all.
+std::string deflated(std::string_view text)
+{
+    z_stream stream{};
+    deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, -9, 4, Z_DEFAULT_STRATEGY);
+    std::string output = pump(stream, &deflate, text, SIZE_MAX).value();
+    deflateEnd(&stream);
+    output.resize(output.size() - deflate_tail.size());
+    return output;
+}
+
+std::optional<std::string> inflated(std::string bytes, std::size_t most)
+{
+    z_stream stream{};
+    inflateInit2(&stream, -15);
+    auto output = pump(stream, &inflate, bytes.append(deflate_tail), most);
+    inflateEnd(&stream);
+    return output;
+}
+
+void append_masked(std::string& out, std::string_view bytes, std::string_view mask)
+{
+    out += bytes;
+    char* const added = out.data() + out.size() - bytes.size();
+    for (std::size_t i = 0; !mask.empty() && i < bytes.size(); ++i) {
+        added[i] ^= mask[i % 4];
+    }
+}
+
+bool may_be_sent(std::int64_t code)
+{
+    return (code >= 1'000 && code <= 1'014 && (code < 1'004 || code > 1'006)) ||
+           (code >= 3'000 && code < 5'000);
+}
+
+class WebSocketFrames final : public Framing {
+public:
+    explicit WebSocketFrames(WebSocketTerms terms)
+        : terms_(terms),
+          most_(static_cast<std::size_t>(std::clamp<std::int64_t>(terms.max_message, 0, INT32_MAX)))
+    {}
+
+    Step read(std::string_view bytes) override
+    {
+        if (bytes.size() < 2) {
+            return {};
+        }
+        auto const first = static_cast<std::uint8_t>(bytes[0]),
+                   second = static_cast<std::uint8_t>(bytes[1]);
+        if (char const* const why = fault_of(first, second)) {
+            return ended(protocol_error, why);
+        }
+        std::uint64_t size = second & 127U;
+        std::size_t const width = size == 127 ? 8 : size == 126 ? 2 : 0;
+        std::size_t const head = 2 + width + (terms_.is_client ? 0 : 4);
+        size = width == 0 ? size : number_in(bytes.substr(2, width));
+        if (!(first & control_bit) && size > most_ - message_.size()) {
+            return too_large(most_);
+        }
+        if (bytes.size() < head + size) {
+            return {};
+        }
+        std::string control;
+        append_masked(first & control_bit ? control : message_, bytes.substr(head, size),
+                      bytes.substr(2 + width, head - 2 - width));
+        Step step =
+            first & control_bit ? take_control(first & opcode_bits, control) : take_data(first);
+        step.used = head + size;
+        return step;
+    }
+
+    Step read_last(std::string_view) override
+    {
+        return ended(abnormal_closure, "closed without a word");
+    }
+
+    void write(std::string& out, Outgoing const& message) const override
+    {
+        unsigned const opcode = message.is_text ? text_frame : binary_frame;
+        terms_.compresses&& message.data.size() >= 128
+            ? append_frame(out, opcode | compressed_bit, deflated(message.data))
+            : append_frame(out, opcode, message.data);
+    }
+
+    std::string ping() const override { return control_frame(ping_frame, {}); }
+
+    std::string goodbye(NetEvent::Closed const& closed) const override
+    {
+        std::string payload;
+        if (may_be_sent(closed.code)) {
+            append_number(payload, static_cast<std::uint64_t>(closed.code), 2);
+            std::string_view reason = closed.reason.view().substr(0, 123);
+            while (!String(reason).is_valid_utf8()) {
+                reason.remove_suffix(1);
+            }
+            payload += reason;
+        }
+        return control_frame(close_frame, payload);
+    }
+
+private:
+    // Of a frame's first byte.
+    static constexpr unsigned text_frame = 1, binary_frame = 2, close_frame = 8, ping_frame = 9;
+    static constexpr unsigned control_bit = 8, opcode_bits = 15, reserved_bits = 0x30,
+                              compressed_bit = 0x40, final_bit = 0x80;
+
+    char const* fault_of(unsigned first, unsigned second) const
+    {
+        bool const is_control = first & control_bit, continues = (first & opcode_bits) == 0;
+        if ((first & reserved_bits) || (first & 7) > 2 ||
+            ((first & compressed_bit) && (!terms_.compresses || is_control || continues))) {
+            return "a frame of an unknown kind";
+        }
+        if ((second >= 128) == terms_.is_client) {
+            return terms_.is_client ? "a frame with a mask" : "a frame without a mask";
+        }
+        if (is_control) {
+            return (first & final_bit) && (second & 127) <= 125 ? nullptr
+                                                                : "a control frame is too long";
+        }
+        return continues == (begun_ != 0) ? nullptr : "fragments are out of order";
+    }
+
+    Step take_data(unsigned first)
+    {
+        begun_ = begun_ != 0 ? begun_ : first;
+        if (!(first & final_bit)) {
+            return {};
+        }
+        unsigned const kind = std::exchange(begun_, 0);
+        std::optional<std::string> whole = std::exchange(message_, {});
+        if (kind & compressed_bit) {
+            whole = inflated(*std::move(whole), most_);
+        }
+        return !whole                  ? ended(invalid_data, "a message cannot be decompressed")
+               : whole->size() > most_ ? too_large(most_)
+               : kind & text_frame     ? text(0, *whole)
+                                       : binary(0, *whole);
+    }
+
+    Step take_control(unsigned opcode, std::string_view payload) const
+    {
+        if (opcode != close_frame) {
+            return {.reply = opcode == ping_frame ? control_frame(ping_frame + 1, payload) : ""};
+        }
+        auto const code = static_cast<std::int64_t>(number_in(payload.substr(0, 2)));
+        if (!may_be_sent(code)) {
+            return payload.empty() ? ended(no_status, {})
+                                   : ended(protocol_error, "an unknown close code");
+        }
+        String const reason(payload.substr(2));
+        return reason.is_valid_utf8() ? ended(code, reason)
+                                      : ended(invalid_data, "a text is not UTF-8");
+    }
+
+    std::string control_frame(unsigned opcode, std::string_view payload) const
+    {
+        std::string out;
+        append_frame(out, opcode, payload);
+        return out;
+    }
+
+    void append_frame(std::string& out, unsigned kind, std::string_view payload) const
+    {
+        std::size_t const width = payload.size() < 126 ? 0 : payload.size() < 65'536 ? 2 : 8;
+        out += static_cast<char>(kind | final_bit);
+        out += static_cast<char>((width == 0   ? payload.size()
+                                  : width == 2 ? 126
+                                               : 127) |
+                                 (terms_.is_client ? 128 : 0));
+        append_number(out, payload.size(), width);
+        if (!terms_.is_client) {
+            out += payload;
+            return;
+        }
+        std::string mask(4, '\0');
+        RAND_bytes(reinterpret_cast<unsigned char*>(mask.data()), 4);
+        append_masked(out += mask, payload, mask);
+    }
+
+    WebSocketTerms const terms_;
+    std::size_t const most_;
+    unsigned begun_ = 0; // the first byte of the message under way
+    std::string message_;
+};
+
+} // namespace
+
+std::unique_ptr<Framing> websocket_framing(WebSocketTerms terms)
+{
+    return std::make_unique<WebSocketFrames>(terms);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,194 @@
+// How a request becomes a WebSocket, on either side.
+
+#include <boost/beast/http/rfc7230.hpp>
+#include <openssl/sha.h>
+
+#include <janus/values/prelude.hpp>
+
+#include "http/client_exchange.hpp"
+#include "http/websocket_frames.hpp"
+#include "net/socket_body.hpp"
+
+namespace janus {
+
+namespace detail {
+
+namespace {
+
+constexpr char const* deflate_terms =
+    "permessage-deflate; server_no_context_takeover; client_no_context_takeover";
+
+String proof_for(String const& key)
+{
+    std::string const text = key.to_std() + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
+    std::string digest(SHA_DIGEST_LENGTH, '\0');
+    SHA1(reinterpret_cast<unsigned char const*>(text.data()), text.size(),
+         reinterpret_cast<unsigned char*>(digest.data()));
+    return base64_encode(String(digest), false);
+}
+
+// To the first offer that can be met; empty if there is none.
+String answer_to_offers(String const& offers)
+{
+    for (auto const& [extension, parameters] : boost::beast::http::ext_list(offers.view())) {
+        String answer = deflate_terms;
+        bool fits = extension == "permessage-deflate";
+        for (auto const& [name, value] : parameters) {
+            if (name == "server_max_window_bits") {
+                fits = fits && value != "8"; // zlib has no such window
+                answer += "; server_max_window_bits=9";
+            } else {
+                fits = fits &&
+                       (name == "client_max_window_bits" || name.ends_with("_no_context_takeover"));
+            }
+        }
+        if (fits) {
+            return answer;
+        }
+    }
+    return {};
+}
+
+// A browser sends the user's cookies along from whichever page.
+bool is_trusted(HttpRequest const& request, List<String> const& origins)
+{
+    Option<String> const origin = request.header("origin");
+    return !origin || origins.contains("*") || origins.contains(*origin) ||
+           origin->to_lower().ends_with(String("://") +
+                                        request.header("host").unwrap_or("").to_lower());
+}
+
+Option<HttpResponse> objection_to(HttpRequest const& request, List<String> const& origins)
+{
+    if (!has_token(request.header("upgrade"), "websocket") ||
+        !has_token(request.header("sec-websocket-version"), "13")) {
+        return refusal(426, "this is a WebSocket, of version 13")
+            .with_header("upgrade", "websocket")
+            .with_header("sec-websocket-version", "13");
+    }
+    auto const key = base64_decode(request.header("sec-websocket-key").unwrap_or(""));
+    if (request.method != "GET" || !has_token(request.header("connection"), "upgrade") ||
+        key.is_error() || key->len() != 16) {
+        return refusal(400, "not the handshake of a WebSocket");
+    }
+    if (!is_trusted(request, origins)) {
+        current_cell().runtime->warn("http: a page of " + request.header("origin")->to_std() +
+                                     " is refused a WebSocket; `origins` allows it");
+        return refusal(403, "not for pages of other sites");
+    }
+    return none;
+}
+
+struct WebSocketCall {
+    String url;
+    HashMap<String, String> headers;
+    List<String> protocols;
+    String tls;
+    WebSocketTerms terms;
+    SocketSettings settings;
+    String key = {};
+
+    void offer()
+    {
+        key = base64_encode(crypto_random(16), false);
+        headers.set("connection", "Upgrade");
+        headers.set("upgrade", "websocket");
+        headers.set("sec-websocket-version", "13");
+        headers.set("sec-websocket-key", key);
+        if (!protocols.is_empty()) {
+            headers.set("sec-websocket-protocol", join(protocols, ", "));
+        }
+        if (terms.compresses) {
+            headers.set("sec-websocket-extensions", deflate_terms);
+        }
+    }
+
+    void agree(HttpResponse const& response)
+    {
+        if (response.status != 101) {
+            fail_because("the server answers " + std::to_string(response.status) +
+                         ", not with a WebSocket");
+        }
+        Option<String> const extensions = response.header("sec-websocket-extensions");
+        settings.protocol = response.header("sec-websocket-protocol").unwrap_or("");
+        if (response.header("sec-websocket-accept").unwrap_or("") != proof_for(key) ||
+            (extensions &&
+             !(terms.compresses && extensions->contains("server_no_context_takeover"))) ||
+            (!settings.protocol.is_empty() && !protocols.contains(settings.protocol))) {
+            fail_because("the server's handshake does not go with ours");
+        }
+        terms.compresses = extensions.is_some();
+    }
+};
+
+Task<NetSocket> dial_websocket(WebSocketCall call, NetAccept accept, std::int64_t timeout)
+{
+    call.offer();
+    ClientExchange exchange(
+        "GET", call.url.starts_with("ws") ? String("http") + call.url.substring(2) : call.url,
+        call.headers, call.tls);
+    exchange.deadline = deadline_in(timeout);
+    auto connecting = exchange.connect(false);
+    co_await connecting;
+    auto reading = exchange.read_head();
+    HttpResponse const response = co_await reading;
+    call.agree(response);
+    auto opening = open_socket(exchange.take_connection(), websocket_framing(call.terms),
+                               call.settings, accept);
+    NetSocket const socket = co_await opening;
+    co_return socket;
+}
+
+} // namespace
+
+} // namespace detail
+
+HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
+                            List<String> const& protocols, List<String> const& origins,
+                            bool compress, NetSlow slow, std::int64_t outbox,
+                            std::int64_t max_message, std::int64_t idle)
+{
+    if (Option<HttpResponse> const refused = detail::objection_to(request, origins)) {
+        return *refused;
+    }
+    HttpResponse made{101, {{"connection", "Upgrade"}, {"upgrade", "websocket"}}, {}};
+    made.headers.set("sec-websocket-accept",
+                     detail::proof_for(*request.header("sec-websocket-key")));
+    detail::SocketSettings settings{
+        .slow = slow, .outbox = outbox, .idle = idle, .ping = idle / 2, .was_accepted = true};
+    for (String const& protocol : protocols) {
+        if (detail::has_token(request.header("sec-websocket-protocol"), protocol)) {
+            made.headers.set("sec-websocket-protocol", settings.protocol = protocol);
+            break;
+        }
+    }
+    String const extension =
+        compress
+            ? detail::answer_to_offers(request.header("sec-websocket-extensions").unwrap_or(""))
+            : "";
+    detail::WebSocketTerms const terms{false, !extension.is_empty(), max_message};
+    if (terms.compresses) {
+        made.headers.set("sec-websocket-extensions", extension);
+    }
+    made.sequel = std::make_shared<detail::HttpSequel>(
+        detail::HttpSequel{.framing = [terms](bool) { return websocket_framing(terms); },
+                           .settings = settings,
+                           .accept = std::move(accept)});
+    return made;
+}
+
+NetTask<NetSocket> http_connect(String url, NetAccept accept, List<String> protocols,
+                                HashMap<String, String> headers, bool compress, String tls,
+                                NetSlow slow, std::int64_t outbox, std::int64_t max_message,
+                                std::int64_t idle, std::int64_t timeout)
+{
+    return detail::as_result(detail::dial_websocket({url,
+                                                     headers,
+                                                     protocols,
+                                                     tls,
+                                                     {true, compress, max_message},
+                                                     {slow, outbox, idle, idle / 2}},
+                                                    std::move(accept), timeout));
+}
+
+} // namespace janus

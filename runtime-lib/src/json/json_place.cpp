@@ -1,0 +1,68 @@
+#include <janus/json_decode.hpp>
+
+#include <charconv>
+
+#include <fmt/core.h>
+
+namespace janus::detail {
+
+JsonPlace JsonPlace::root(String const& text)
+{
+    auto const parsed = json_parse(text);
+    if (parsed.is_ok()) {
+        return {*parsed};
+    }
+    auto const& [position, message] = as<JsonError::Syntax>(parsed.error());
+    std::string_view const before = text.view().substr(0, static_cast<std::size_t>(position));
+    throw DecodeError{
+        DecodeError::Invalid{fmt::format("line {}, column {}", std::ranges::count(before, '\n') + 1,
+                                         before.size() - before.rfind('\n')),
+                             message}};
+}
+
+void JsonPlace::fail(String problem) const
+{
+    std::string path;
+    for (JsonPlace const* step = this; step->parent != nullptr; step = step->parent) {
+        path.insert(0, step->index >= 0 ? fmt::format("[{}]", step->index)
+                                        : fmt::format(".{}", step->key));
+    }
+    throw DecodeError{
+        DecodeError::Invalid{path.substr(path.starts_with('.') ? 1 : 0), std::move(problem)}};
+}
+
+void JsonPlace::is_not(std::string_view expected) const
+{
+    String const text = value.to_text();
+    fail(String("expected ") + expected + ", found " +
+         (text.len() <= 40 ? text : String("a long ") + value.kind()));
+}
+
+std::int64_t JsonPlace::length(std::int64_t exactly) const
+{
+    if (value.kind() != "array" || (exactly >= 0 && value.len() != exactly)) {
+        is_not(exactly < 0 ? "an array" : fmt::format("an array of {}", exactly));
+    }
+    return value.len();
+}
+
+i128 JsonPlace::integer(std::size_t bytes, bool is_signed) const
+{
+    i128 number = value.as_int().unwrap_or(0);
+    if (value.as_int().is_none()) {
+        std::string const text = value.to_text().to_std();
+        std::uint64_t large = 0;
+        auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), large);
+        if (error != std::errc() || *end != '\0') {
+            is_not("an integer");
+        }
+        number = large;
+    }
+    i128 const limit = i128{1} << (std::min<std::size_t>(bytes, 9) * 8 - (is_signed ? 1 : 0));
+    if (i128 const lowest = is_signed ? -limit : 0; number >= limit || number < lowest) {
+        is_not(String("an integer from ") + to_text(lowest) + " to " + to_text(limit - 1));
+    }
+    return number;
+}
+
+} // namespace janus::detail

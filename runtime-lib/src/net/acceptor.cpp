@@ -1,0 +1,140 @@
+#include "net/acceptor.hpp"
+
+#include "actor/pledge.hpp"
+#include "transport/tcp_net.hpp"
+
+namespace janus::detail {
+
+std::shared_ptr<Acceptor> Acceptor::open(std::int64_t port, String const& address,
+                                         String const& tls, std::int64_t most)
+{
+    require(Pledge::net_listen);
+    if (port < 0 || port > 65'535) {
+        fail_with(NetError::BadUrl{});
+    }
+    Network& network = Network::of_this_node();
+    auto const made = std::make_shared<Acceptor>(network);
+    made->most_ = static_cast<std::size_t>(std::max<std::int64_t>(most, 1));
+    if (!tls.is_empty() && network.is_real()) {
+        made->certificates_ = server_certificates(tls.to_std(), network.warning());
+    }
+    try {
+        made->bound_ =
+            network.net->listen(joined_address(address.to_std(), std::to_string(port)),
+                                [known = std::weak_ptr(made)](std::unique_ptr<Stream> stream) {
+                                    if (auto const still = known.lock()) {
+                                        still->accepted(std::move(stream));
+                                    }
+                                });
+    } catch (AddressInUse const&) {
+        fail_with(NetError::AddressInUse{});
+    }
+    made->port_ = std::stoi(split_address(made->bound_).second);
+    return made;
+}
+
+void Acceptor::accepted(std::unique_ptr<Stream> stream)
+{
+    std::shared_ptr<Connection> made;
+    {
+        LockGuard const guard(lock_);
+        if (all_.size() >= std::min(next_sweep_, most_)) {
+            std::erase_if(all_, [](auto const& one) { return one.expired(); });
+            next_sweep_ = 2 * all_.size();
+        }
+        bool const is_full = stream == nullptr || all_.size() >= most_;
+        if (is_full && !std::exchange(has_warned_, true)) {
+            network_.warning()(std::string("no more connections for now; ") +
+                               (stream ? "`max_connections`" : "`ulimit -n`") +
+                               " raises the limit");
+        }
+        if ((is_full && !close_idle()) || stream == nullptr || network_.runtime.is_stopping()) {
+            return;
+        }
+        made = Connection::open(
+            net_, certificates_ ? secure(std::move(stream), certificates_->new_session(false))
+                                : std::move(stream));
+        all_.push_back(made);
+    }
+    give_back(std::move(made));
+}
+
+bool Acceptor::close_idle()
+{
+    constexpr std::int64_t grace = 50; // for a first request that is on its way
+    std::int64_t const before = network_.runtime.coarse_milliseconds() - grace;
+    std::multimap<std::int64_t, std::shared_ptr<Connection>> idle;
+    for (auto const& known : all_) {
+        if (auto const one = known.lock(); one && one->idle_since < before) {
+            idle.emplace(one->idle_since, one);
+        }
+    }
+    for (std::size_t left = 8 + idle.size() / 8; auto const& [since, one] : idle) {
+        if (left-- == 0) {
+            break;
+        }
+        one->idle_since = no_deadline;
+        one->stream().abort();
+    }
+    return !idle.empty();
+}
+
+void Acceptor::give_back(std::shared_ptr<Connection> connection)
+{
+    connection->set_reader(nullptr);
+    LockGuard const guard(lock_);
+    if (!is_stopped_) {
+        waiting_.push_back(std::move(connection));
+    }
+    if (!takers_.empty()) {
+        wake(*takers_.front());
+    }
+}
+
+Task<std::shared_ptr<Connection>> Acceptor::next()
+{
+    Cell* const own = &current_cell();
+    lock_.lock();
+    takers_.push_back(own);
+    lock_.unlock();
+    AtExit const leave(nullptr, [this, own](void*) {
+        LockGuard const guard(lock_);
+        if (std::erase(takers_, own); !takers_.empty()) {
+            wake(*takers_.front());
+        }
+    });
+    WaitUntil coming(no_deadline, [this, own] {
+        LockGuard const guard(lock_);
+        return takers_.front() == own && (is_stopped_ || !waiting_.empty());
+    });
+    co_await coming;
+    std::shared_ptr<Connection> first;
+    if (LockGuard const guard(lock_); !waiting_.empty()) {
+        first = std::move(waiting_.front());
+        waiting_.pop_front();
+    }
+    co_return first;
+}
+
+void Acceptor::stop()
+{
+    {
+        LockGuard const guard(lock_);
+        is_stopped_ = true;
+        net_->stop_listening(std::exchange(bound_, {}));
+        takers_.empty() ? waiting_.clear() : wake(*takers_.front());
+    }
+    wake_all();
+}
+
+void Acceptor::wake_all()
+{
+    LockGuard const guard(lock_);
+    for (auto const& known : all_) {
+        if (auto const one = known.lock()) {
+            one->wake_reader();
+        }
+    }
+}
+
+} // namespace janus::detail

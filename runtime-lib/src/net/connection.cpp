@@ -1,0 +1,103 @@
+#include "net/connection.hpp"
+
+namespace janus::detail {
+
+std::shared_ptr<Connection> Connection::open(std::shared_ptr<Net> net,
+                                             std::unique_ptr<Stream> stream)
+{
+    auto const made = std::make_shared<Connection>();
+    made->net_ = std::move(net);
+    made->address_ = stream->other_address();
+    made->stream_ = std::move(stream);
+    made->stream_->on_sent([known = std::weak_ptr(made)] {
+        if (auto const still = known.lock()) {
+            still->wake_reader();
+        }
+    });
+    made->stream_->read([known = std::weak_ptr(made)](std::string_view piece) {
+        if (auto const still = known.lock()) {
+            still->take(piece);
+            still->wake_reader();
+        }
+    });
+    return made;
+}
+
+void Connection::wake_reader() const
+{
+    if (Cell* const reader = reader_) {
+        wake(*reader);
+    }
+}
+
+void Connection::take(std::string_view piece)
+{
+    LockGuard const guard(lock_);
+    if (piece.empty()) {
+        failure_ = stream_->failure();
+        has_ended_ = true;
+    } else if ((arrived_ += piece).size() >= part) {
+        stream_->pause_reading(true);
+    }
+    has_news_ = true;
+}
+
+bool Connection::fetch()
+{
+    LockGuard const guard(lock_);
+    has_news_ = has_ended_.load();
+    if (arrived_.empty()) {
+        return !has_ended_;
+    }
+    if (arrived_.size() >= part) {
+        stream_->pause_reading(false);
+    }
+    if (unread_.erase(0, std::exchange(consumed_, 0)).empty()) {
+        unread_.swap(arrived_);
+    } else {
+        unread_ += std::exchange(arrived_, {});
+    }
+    return true;
+}
+
+void Connection::consume(std::size_t bytes)
+{
+    consumed_ += bytes;
+    if (consumed_ == unread_.size()) {
+        consumed_ = 0;
+        unread_.capacity() > 1'024 ? std::string().swap(unread_) : unread_.clear();
+    }
+}
+
+Task<bool> Connection::receive(Deadline deadline)
+{
+    set_reader(&current_cell());
+    WaitUntil coming(deadline, [this] { return has_news(); });
+    bool const has_come = co_await coming;
+    if (!has_come || current_cell().runtime->coarse_milliseconds() > deadline) {
+        fail_with(NetError::Timeout{});
+    }
+    co_return fetch();
+}
+
+Task<> Connection::sent(std::int64_t patience)
+{
+    set_reader(&current_cell());
+    auto const has_failed = [this] { return has_ended() && !failure_.empty(); };
+    for (bool is_sent = false; !is_sent;) {
+        std::size_t const before = stream_->unsent();
+        WaitUntil leaving(deadline_in(patience),
+                          [&] { return stream_->unsent() == 0 || has_failed(); });
+        is_sent = co_await leaving;
+        if (!is_sent && stream_->unsent() + part > before) {
+            stream_->abort();
+            fail_with(NetError::Timeout{});
+        }
+    }
+    // A write may have found out what no read can any more.
+    if (has_ended() && !stream_->failure().empty()) {
+        fail_because(stream_->failure());
+    }
+}
+
+} // namespace janus::detail

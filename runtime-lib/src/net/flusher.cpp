@@ -1,0 +1,66 @@
+#include "net/flusher.hpp"
+
+#include "net/outbox.hpp"
+
+namespace janus::detail {
+
+Flusher& Flusher::start(Runtime& runtime)
+{
+    Cell& cell = open_cell(runtime);
+    cell.owner.store(Owner::supervisor, std::memory_order_relaxed); // not to be stopped
+    auto* const made = new Flusher(cell);
+    cell.body = made;
+    runtime.ready(cell);
+    return *made;
+}
+
+void Flusher::add(std::shared_ptr<Outbox> outbox)
+{
+    note_more();
+    LockGuard const guard(lock_);
+    waiting_.emplace_back(std::move(outbox), cell().runtime->elapsed_nanoseconds());
+    if (waiting_.size() == 1) {
+        wake(cell());
+    }
+}
+
+Turn Flusher::handle(std::unique_ptr<Signal> signal)
+{
+    refuse_signal(*signal);
+    return Turn::goes_on;
+}
+
+bool Flusher::has_work() noexcept
+{
+    LockGuard const guard(lock_);
+    return !waiting_.empty();
+}
+
+std::shared_ptr<Outbox> Flusher::take(std::int64_t added_until)
+{
+    std::shared_ptr<Outbox> first;
+    if (LockGuard const guard(lock_); !waiting_.empty() && waiting_.front().second <= added_until) {
+        first = std::move(waiting_.front().first);
+        waiting_.pop_front();
+    }
+    return first;
+}
+
+Turn Flusher::work()
+{
+    constexpr std::int64_t longest_wait = 4'000'000;
+    bool const goes_on = has_more_.exchange(false, std::memory_order_relaxed);
+    std::int64_t const now = cell().runtime->elapsed_nanoseconds();
+    // A few at a time, but not so few that other actors make them late.
+    for (int written = 0; auto const outbox = take(now - (written >= 8 ? 3 * longest_wait
+                                                          : goes_on    ? longest_wait
+                                                                       : 0));
+         ++written) {
+        outbox->write_if_possible();
+    }
+    current().worker->others_first.store(true, std::memory_order_relaxed);
+    current().worker->push_back(cell());
+    return Turn::over;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,40 @@
+#pragma once
+// Flusher: writes outboxes once actors have paused in sending. A system call costs as much as a
+// hundred messages, so a room that has several things to say should make one for each member. A
+// node has one for each worker, and they last as long as it does.
+
+#include <deque>
+
+#include "actor/signal_body.hpp"
+#include "seams/lock.hpp"
+
+namespace janus::detail {
+
+class Outbox;
+
+class Flusher final : public SignalBody {
+public:
+    static Flusher& start(Runtime& runtime);
+
+    // Any thread. It has its first message, or one more.
+    void add(std::shared_ptr<Outbox> outbox);
+    void note_more() noexcept { has_more_.store(true, std::memory_order_relaxed); }
+
+    std::string_view name() const noexcept override { return "flusher"; }
+    Turn begin() override { return Turn::goes_on; }
+    Turn handle(std::unique_ptr<Signal> signal) override;
+    bool has_work() noexcept override;
+    Turn work() override;
+
+private:
+    explicit Flusher(Cell& cell) : SignalBody(cell) {}
+
+    // Null if none is due.
+    std::shared_ptr<Outbox> take(std::int64_t added_until);
+
+    std::atomic<bool> has_more_{false};
+    Lock lock_;
+    std::deque<std::pair<std::shared_ptr<Outbox>, std::int64_t>> waiting_; // since this nanosecond
+};
+
+} // namespace janus::detail

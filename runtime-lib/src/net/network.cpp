@@ -1,0 +1,209 @@
+#include "net/network.hpp"
+
+#include <sys/resource.h>
+
+#include <janus/detail/actor/activation.hpp>
+
+#include "actor/describe_turn.hpp"
+#include "actor/extras.hpp"
+#include "actor/failure.hpp"
+#include "net/flusher.hpp"
+#include "transport/tcp_net.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Node closes its idle connections after 5 s.
+constexpr std::int64_t kept_for = 3'000;
+
+std::shared_ptr<Net> net_of(Runtime& runtime)
+{
+    if (runtime.sockets != nullptr) {
+        return {runtime.sockets, [](Net*) {}};
+    }
+    if (runtime.executor() != nullptr) {
+        fail_with(NetError::not_simulable{});
+    }
+    // The usual soft limit of 1,024 is there for `select`.
+    if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
+        files.rlim_cur = files.rlim_max;
+        ::setrlimit(RLIMIT_NOFILE, &files);
+    }
+    try {
+        return open_tcp_net(Partners::anybody);
+    } catch (std::runtime_error const& error) {
+        fail_because(error.what());
+    }
+}
+
+} // namespace
+
+Network& Network::of_this_node()
+{
+    Runtime& runtime = *current_cell().runtime;
+    LockGuard const guard(runtime.network_lock);
+    if (runtime.network == nullptr) {
+        runtime.network = std::make_shared<Network>(runtime);
+    }
+    return static_cast<Network&>(*runtime.network);
+}
+
+Network::Network(Runtime& its_runtime) : runtime(its_runtime), net(net_of(runtime)) {}
+
+Warn Network::warning() const
+{
+    return [&log = runtime](std::string const& line) { log.warn("net: " + line); };
+}
+
+std::shared_ptr<Certificates> Network::certificates_in(std::string const& folder)
+{
+    LockGuard const guard(lock_);
+    auto& known = certificates_[folder];
+    return known ? known : known = client_certificates(folder, warning());
+}
+
+Task<std::shared_ptr<Connection>> Network::dial(Destination to, Deadline deadline)
+{
+    struct Dialled {
+        std::unique_ptr<Stream> stream;
+        std::atomic<bool> is_over{false};
+    };
+    if (to.host.empty() || to.host.find('\0') != to.host.npos || to.port < 0 || to.port > 65'535) {
+        fail_with(NetError::BadUrl{});
+    }
+    auto const certificates = to.tls.empty() || !is_real() ? nullptr : certificates_in(to.tls);
+    auto const dialled = std::make_shared<Dialled>();
+    net->connect(joined_address(to.host, std::to_string(to.port)),
+                 [dialled, &cell = current_cell()](std::unique_ptr<Stream> stream, bool) {
+                     dialled->stream = std::move(stream);
+                     dialled->is_over = true;
+                     wake(cell);
+                 });
+    WaitUntil dialling(deadline, [&] { return dialled->is_over.load(); });
+    if (bool const is_over = co_await dialling; !is_over || dialled->stream == nullptr) {
+        is_over ? fail_with(NetError::Unreachable{}) : fail_with(NetError::Timeout{});
+    }
+    if (certificates == nullptr) {
+        co_return Connection::open(net, std::move(dialled->stream));
+    }
+    auto const made = Connection::open(
+        net, secure(std::move(dialled->stream), session_with(*certificates, to.host)));
+    made->set_reader(&current_cell());
+    WaitUntil greeting(deadline, [&] { return made->stream().unsent() == 0 || made->has_ended(); });
+    if (bool const is_over = co_await greeting; !is_over) {
+        fail_with(NetError::Timeout{});
+    }
+    if (made->has_ended() && made->stream().unsent() != 0) {
+        fail_because(made->failure().empty() ? "TLS: the server has hung up" : made->failure());
+    }
+    co_return made;
+}
+
+void Network::keep(Destination const& to, std::shared_ptr<Connection> connection)
+{
+    connection->set_reader(nullptr);
+    connection->idle_since = runtime.coarse_milliseconds();
+    LockGuard const guard(lock_);
+    kept_.emplace_hint(kept_.lower_bound(to), to, std::move(connection)); // the newest first
+    if (!std::exchange(sweeps_, true)) {
+        net->after(0, [this] { drop_stale(); });
+    }
+}
+
+void Network::drop_stale()
+{
+    LockGuard const guard(lock_);
+    std::erase_if(kept_, [now = runtime.coarse_milliseconds()](auto const& one) {
+        return one.second->has_news() || now - one.second->idle_since >= kept_for;
+    });
+    if ((sweeps_ = !kept_.empty())) {
+        net->after(1'000, [this] { drop_stale(); });
+    }
+}
+
+std::shared_ptr<Connection> Network::reuse(Destination const& to)
+{
+    LockGuard const guard(lock_);
+    while (auto const found = kept_.extract(to)) {
+        if (!found.mapped()->has_news()) {
+            return found.mapped();
+        }
+    }
+    return nullptr;
+}
+
+Flusher* Network::next_flusher()
+{
+    LockGuard const guard(lock_);
+    if (flushers_.size() < runtime.workers().size()) {
+        flushers_.push_back(&Flusher::start(runtime));
+    }
+    return flushers_.empty() ? nullptr : flushers_[sockets_.size() % flushers_.size()];
+}
+
+void Network::add_socket(Address cell)
+{
+    LockGuard const guard(lock_);
+    sockets_.emplace(cell.number, cell);
+}
+
+void Network::remove_socket(Address cell)
+{
+    LockGuard const guard(lock_);
+    if (sockets_.erase(cell.number); sockets_.empty() && runtime.is_stopping()) {
+        runtime.nudge();
+    }
+}
+
+// In batches, so that the clients do not all come to the next node in the same instant.
+void Network::close_sockets()
+{
+    constexpr std::int64_t pause = 20;
+    auto const are_gone = [this] {
+        LockGuard const guard(lock_);
+        return sockets_.empty();
+    };
+    lock_.lock();
+    auto const all = sockets_;
+    lock_.unlock();
+    std::int64_t const time = runtime.shutdown_milliseconds() / 2;
+    Deadline const due = runtime.elapsed_milliseconds() + time;
+    std::int64_t const batch = 200 + std::ssize(all) / (1 + time / 2 / pause);
+    for (std::int64_t count = 0; auto const& [number, socket] : all) {
+        post_signal_about(socket, Signal::Kind::halt, {});
+        if (++count % batch == 0) {
+            runtime.block_until(are_gone, runtime.elapsed_milliseconds() + pause);
+        }
+    }
+    runtime.block_until(are_gone, due);
+}
+
+void Network::stop()
+{
+    net->stop();
+}
+
+Task<> earlier_turns_stored()
+{
+    Extras const* const extras = current_cell().extras;
+    if (extras != nullptr && extras->grain != nullptr) {
+        WaitUntil storing(no_deadline, [extras] { return !extras->grain->has_unstored_turns(); });
+        co_await storing;
+    }
+}
+
+void report_failure(std::exception_ptr const& failure, std::string const& who,
+                    std::string const& doing)
+{
+    current_cell().runtime->log().write(
+        LogLevel::error, "crash: " + who + ": " + describe_failure(failure).text + ", " + doing);
+}
+
+std::string own_name()
+{
+    std::array<char, 200> name{};
+    return std::string(name.data(), describe_actor(name.data(), name.size()));
+}
+
+} // namespace janus::detail

@@ -1,0 +1,151 @@
+#include "net/outbox.hpp"
+
+#include "message/backpressure.hpp"
+
+namespace janus::detail {
+
+void Outbox::send(Outgoing const& message)
+{
+    LockGuard const guard(lock_);
+    if (is_open_ && is_full()) {
+        make_room();
+    }
+    if (!is_open_) {
+        return;
+    }
+    std::size_t const before = bytes_.size();
+    message.is_framed ? void(bytes_ += message.data) : framing->write(bytes_, message);
+    if (settings.slow == NetSlow::drop_oldest) {
+        sizes_.push_back(bytes_.size() - before);
+    }
+    bool const waits = settings.slow == NetSlow::wait && is_full();
+    if (waits) { // as for a mailbox that is full
+        cell_.cell->backlog = one_message * MailboxLimits().messages;
+        pause_before_next_message(cell_);
+    }
+    if (waits || flusher_ == nullptr || cell_.cell->runtime->is_stopping()) {
+        wake(*cell_.cell);
+    } else {
+        before == 0 ? flusher_->add(shared_from_this()) : flusher_->note_more();
+    }
+}
+
+void Outbox::write_if_possible()
+{
+    LockGuard const guard(lock_);
+    if (is_open_ && connection_->stream().unsent() == 0) {
+        write_out();
+    }
+}
+
+void Outbox::make_room()
+{
+    // A sender that is told to wait may not: it is in a loop, or others wait for it.
+    constexpr std::size_t overdraft = std::size_t{64} << 20;
+    auto const limit = static_cast<std::size_t>(std::max<std::int64_t>(settings.outbox, 0));
+    if (connection_->stream().unsent() == 0) {
+        write_out(); // the other side is not slow, the socket's turn is
+    } else if (settings.slow == NetSlow::drop_oldest) {
+        // A quarter at a time, since the rest must move.
+        std::size_t dropped = 0;
+        auto next = sizes_.begin();
+        while (bytes_.size() - dropped > limit - limit / 4) {
+            dropped += *next++;
+        }
+        sizes_.erase(sizes_.begin(), next);
+        bytes_.erase(0, dropped);
+    } else if (settings.slow == NetSlow::close || bytes_.size() > limit + overdraft) {
+        end(NetEvent::Closed{"too slow", policy_violation}, true);
+    }
+}
+
+void Outbox::write_out()
+{
+    if (!bytes_.empty()) {
+        connection_->stream().write(bytes_);
+    }
+    bytes_.capacity() > 2'048 ? std::string().swap(bytes_) : bytes_.clear();
+    sizes_ = std::vector<std::size_t>();
+    cell_.cell->backlog.store(0, std::memory_order_relaxed);
+}
+
+void Outbox::end(std::optional<NetEvent::Closed> reason, bool at_once)
+{
+    if (connection_ == nullptr) {
+        return;
+    }
+    if (at_once) {
+        connection_->stream().abort();
+    }
+    if (is_open_.exchange(false)) {
+        bytes_ += framing->goodbye(reason.value_or(NetEvent::Closed{{}, normal_closure}));
+        write_out();
+        connection_->stream().finish();
+    }
+    reason_ = reason_ ? reason_ : std::move(reason);
+    has_news_ = true;
+    wake(*cell_.cell);
+}
+
+void Outbox::close(NetEvent::Closed reason)
+{
+    LockGuard const guard(lock_);
+    end(std::move(reason), false);
+}
+
+void Outbox::abort(NetEvent::Closed reason)
+{
+    LockGuard const guard(lock_);
+    end(std::move(reason), true);
+}
+
+void Outbox::finish()
+{
+    LockGuard const guard(lock_);
+    end({}, false);
+}
+
+bool Outbox::is_sent()
+{
+    LockGuard const guard(lock_);
+    bool const is_empty =
+        connection_ == nullptr || bytes_.size() + connection_->stream().unsent() == 0;
+    if (!is_empty && std::ranges::count(waiting_, &current_cell()) == 0) {
+        waiting_.push_back(&current_cell());
+        wake(*cell_.cell);
+    }
+    return is_empty;
+}
+
+bool Outbox::is_due()
+{
+    LockGuard const guard(lock_);
+    return has_news_ ||
+           ((!bytes_.empty() || !waiting_.empty()) && connection_->stream().unsent() == 0);
+}
+
+std::optional<NetEvent::Closed> Outbox::flush()
+{
+    LockGuard const guard(lock_);
+    has_news_ = false;
+    if (connection_->stream().unsent() == 0) {
+        write_out();
+        for (Cell* const cell : std::exchange(waiting_, {})) {
+            wake(*cell);
+        }
+    }
+    return reason_;
+}
+
+void Outbox::detach()
+{
+    LockGuard const guard(lock_);
+    is_open_ = false;
+    connection_ = nullptr;
+    std::string().swap(bytes_);
+    for (Cell* const cell : std::exchange(waiting_, {})) {
+        wake(*cell);
+    }
+}
+
+} // namespace janus::detail

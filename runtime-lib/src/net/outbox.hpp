@@ -1,0 +1,73 @@
+#pragma once
+// Outbox: the side of a socket that its handles share. What they send gathers here until a
+// Flusher takes it, so that many messages leave in one write. Any thread.
+
+#include "net/connection.hpp"
+#include "net/flusher.hpp"
+#include "net/framing.hpp"
+
+namespace janus::detail {
+
+struct SocketSettings {
+    NetSlow slow = NetSlow::close;
+    std::int64_t outbox = default_outbox;
+    std::int64_t idle = 0; // without a byte from the other side; 0 is no limit
+    std::int64_t ping = 0; // likewise
+    bool half_open = false;
+    bool was_accepted = false; // not dialled
+    String protocol = {};
+};
+
+class Outbox : public std::enable_shared_from_this<Outbox> {
+public:
+    Outbox(std::shared_ptr<Connection> connection, std::unique_ptr<Framing> its_framing,
+           SocketSettings its_settings, Address cell, Flusher* flusher)
+        : framing(std::move(its_framing)), settings(std::move(its_settings)),
+          address(connection->address()), cell_(cell), flusher_(flusher),
+          connection_(std::move(connection))
+    {}
+
+    void send(Outgoing const& message);
+    // Nothing more is sent after these. The first reason counts.
+    void close(NetEvent::Closed reason);
+    void abort(NetEvent::Closed reason);
+    void finish();
+    bool is_open() const { return is_open_; }
+    // False: the running cell is woken when it is.
+    bool is_sent();
+
+    // Else the socket's cell does, when the stream has room.
+    void write_if_possible();
+
+    // -- for the socket's cell
+    // It has something that the stream would take, or news.
+    bool is_due();
+    // Gives the reason if it was closed.
+    std::optional<NetEvent::Closed> flush();
+    // The cell ends.
+    void detach();
+
+    std::unique_ptr<Framing> const framing;
+    SocketSettings const settings;
+    String const address;
+
+private:
+    // All under the lock.
+    bool is_full() const { return std::cmp_greater(bytes_.size(), settings.outbox); }
+    void write_out();
+    void make_room();
+    void end(std::optional<NetEvent::Closed> reason, bool at_once);
+
+    Address const cell_;
+    Flusher* const flusher_; // null: the cell writes at once
+    Lock lock_;
+    std::shared_ptr<Connection> connection_;
+    std::string bytes_;
+    std::vector<std::size_t> sizes_; // of its messages, if those may be dropped
+    std::vector<Cell*> waiting_;
+    std::optional<NetEvent::Closed> reason_;
+    std::atomic<bool> is_open_{true};
+    bool has_news_ = false;
+};
+
+} // namespace janus::detail

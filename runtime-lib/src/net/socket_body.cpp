@@ -1,0 +1,353 @@
+#include "net/socket_body.hpp"
+
+#include "actor/extras.hpp"
+#include "actor/signal_body.hpp"
+#include "message/backpressure.hpp"
+#include "message/delivery.hpp"
+#include "net/network.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr ActorKind socket_kind{"socket", MailboxLimits()};
+
+// The events that the owner has not handled yet. Each asks for an acknowledgement.
+struct Window {
+    static constexpr std::size_t most_events = 16;
+    static constexpr std::size_t most_bytes = Connection::part;
+
+    bool is_full() const { return events >= most_events || bytes >= most_bytes; }
+
+    Cell& socket;
+    std::atomic<std::size_t> events{0};
+    std::atomic<std::size_t> bytes{0};
+    std::atomic<bool> is_watched{false};
+};
+
+class Acknowledgement final : public AnswerListener, public Pooled {
+public:
+    Acknowledgement(std::shared_ptr<Window> window, Envelope& event)
+        : window_(std::move(window)), bytes_(event.weight * weight_unit)
+    {
+        ++window_->events;
+        window_->bytes += bytes_;
+        begin_sending(*slot_, 2);
+        slot_->listener = this;
+        slot_->deadline = no_deadline;
+        event.slot = reinterpret_cast<std::uintptr_t>(slot_) | 1;
+    }
+
+    void answered() noexcept override
+    {
+        window_->bytes -= bytes_;
+        --window_->events;
+        if (window_->is_watched) {
+            wake(window_->socket);
+        }
+        drop_owner(*slot_);
+        delete this;
+    }
+
+private:
+    std::shared_ptr<Window> const window_;
+    std::size_t const bytes_;
+    AnswerSlot* const slot_ = new AnswerOf<void>;
+};
+
+class SocketBody final : public SignalBody {
+public:
+    SocketBody(Cell& cell, std::shared_ptr<Connection> connection, std::shared_ptr<Outbox> outbox)
+        : SignalBody(cell), connection_(std::move(connection)), outbox_(std::move(outbox)),
+          window_(new Window{cell})
+    {
+        cell.kind.store(&socket_kind, std::memory_order_relaxed);
+        connection_->set_reader(&cell);
+        network_.add_socket(address_of(cell));
+    }
+    ~SocketBody() override
+    {
+        window_->is_watched = false;
+        connection_->set_reader(nullptr);
+        outbox_->detach();
+        network_.remove_socket(address_of(cell()));
+    }
+
+    // Nobody: the accept function has failed.
+    void give_to(Address owner, bool ends_with_socket)
+    {
+        owner_ = owner;
+        stops_owner_ = ends_with_socket;
+        stage_ = Stage::open;
+        heard_ = now();
+        look_at_clock();
+        post_signal_about(owner_, Signal::Kind::monitor, address_of(cell()), monitor_);
+    }
+
+    std::string_view name() const noexcept override { return "socket"; }
+    Turn begin() override { return Turn::goes_on; }
+
+    Turn handle(std::unique_ptr<Signal> signal) override
+    {
+        using Kind = Signal::Kind;
+        if (signal->to.generation != address_of(cell()).generation) {
+            refuse_signal(*signal);
+        } else if (signal->kind == Kind::call) {
+            signal->work->run(cell());
+        } else if (signal->kind == Kind::monitor) {
+            extras_of(cell()).monitors.emplace(signal->monitor, signal->from);
+        } else if (signal->kind == Kind::down) {
+            owner_has_ended(signal->reason);
+        } else if (signal->kind == Kind::halt) {
+            tell_closed({"shutdown", going_away}, cell().runtime->shutdown_milliseconds() / 5);
+        } else if (signal->kind == Kind::stop || signal->kind == Kind::kill) {
+            outbox_->close({"shutdown", going_away});
+            return end_incarnation(cell(), {});
+        }
+        return Turn::goes_on;
+    }
+
+    bool has_work() noexcept override
+    {
+        return outbox_->is_due() || timer_.fired || can_read() ||
+               (stage_ == Stage::last_words && window_->events == 0) ||
+               (stage_ == Stage::lingering && is_at_end_ && connection_->stream().unsent() == 0);
+    }
+
+    Turn work() override
+    {
+        if (stage_ != Stage::unowned) {
+            read();
+        }
+        bool const is_late = timer_.fired.exchange(false);
+        if (stage_ == Stage::lingering) {
+            outbox_->flush();
+            return is_gone(is_late) ? end_incarnation(cell(), {}) : give_way();
+        }
+        std::optional<NetEvent::Closed> const closed = outbox_->flush();
+        if (stage_ == Stage::last_words && (is_late || window_->events == 0)) {
+            linger();
+        } else if (closed) {
+            tell_closed(*closed);
+        } else if (is_at_end_ && !connection_->stream().failure().empty()) {
+            tell_closed({connection_->stream().failure(), abnormal_closure});
+        } else if (is_at_end_ && !outbox_->is_open()) {
+            tell_closed({"closed", normal_closure});
+        } else if (is_late && stage_ == Stage::open) {
+            look_at_clock();
+        }
+        return give_way();
+    }
+
+private:
+    enum class Stage : std::uint8_t {
+        unowned,
+        open,
+        last_words, // until the owner has handled `Closed`
+        lingering   // to close with something unread would take ours away from the other side
+    };
+    static constexpr std::int64_t patience = 30'000;
+
+    std::int64_t now() const { return now_milliseconds(cell()); }
+    void ring_at(Deadline due)
+    {
+        disarm(timer_);
+        arm(timer_, cell(), due);
+    }
+
+    // A client that never stops must not keep the worker.
+    Turn give_way()
+    {
+        Worker* const worker = current().worker;
+        if (spend_message(cell()) || worker == nullptr) {
+            return Turn::goes_on;
+        }
+        release_waiting(cell());
+        worker->push_back(cell());
+        return Turn::over;
+    }
+
+    bool can_read() const
+    {
+        return stage_ != Stage::unowned && !is_at_end_ &&
+               (has_unread_ || connection_->has_news()) &&
+               (stage_ != Stage::open || !window_->is_full());
+    }
+
+    void read()
+    {
+        for (int steps = 64; steps > 0 && can_read(); --steps) {
+            bool const goes_on = has_unread_ || connection_->fetch();
+            std::string_view const bytes = connection_->unread();
+            Framing::Step step{bytes.size()};
+            if (stage_ != Stage::open || (!goes_on && !connection_->failure().empty())) {
+                is_at_end_ = !goes_on;
+            } else if (!goes_on || !bytes.empty()) {
+                heard_ = cell().runtime->coarse_milliseconds();
+                step = goes_on ? outbox_->framing->read(bytes) : outbox_->framing->read_last(bytes);
+            }
+            connection_->consume(step.used);
+            has_unread_ = step.used != 0 && step.used != bytes.size();
+            write_control(step.reply);
+            if (step.event) {
+                take(*std::move(step.event));
+            }
+        }
+        window_->is_watched = stage_ != Stage::open || window_->is_full();
+    }
+
+    // Who reads none of them gets no more.
+    void write_control(std::string_view frame)
+    {
+        if (!frame.empty() && outbox_->is_open() &&
+            connection_->stream().unsent() < Connection::part) {
+            connection_->stream().write(frame);
+        }
+    }
+
+    void take(NetEvent event)
+    {
+        is_at_end_ = which(event) == NetEvent::Case::Eof;
+        if (which(event) == NetEvent::Case::Closed) {
+            tell_closed(as<NetEvent::Closed>(event));
+        } else if (is_at_end_ && !outbox_->settings.half_open) {
+            tell_closed({"closed", normal_closure});
+        } else {
+            tell(std::move(event));
+        }
+    }
+
+    void tell(NetEvent event)
+    {
+        Envelope* const envelope = make_envelope<NetEvent>(std::move(event));
+        new Acknowledgement(window_, *envelope);
+        post_unlimited(owner_, envelope);
+    }
+
+    // The other side is not silent while nobody listens.
+    void look_at_clock()
+    {
+        auto const& settings = outbox_->settings;
+        heard_ = window_->is_full() ? now() : heard_;
+        Deadline due = settings.idle > 0 ? heard_ + std::min<std::int64_t>(settings.idle, 1LL << 40)
+                                         : no_deadline;
+        if (now() >= due) {
+            return tell_closed({"idle", going_away});
+        }
+        if (settings.ping > 0) {
+            bool const pings = now() - heard_ >= settings.ping;
+            write_control(pings ? outbox_->framing->ping() : "");
+            due = std::min(due, (pings ? now() : heard_) + settings.ping);
+        }
+        if (due != no_deadline) {
+            ring_at(due);
+        }
+    }
+
+    void tell_closed(NetEvent::Closed reason, std::int64_t time = patience)
+    {
+        if (stage_ != Stage::open) {
+            return;
+        }
+        stage_ = Stage::last_words;
+        window_->is_watched = true;
+        reason_ = reason;
+        if (reason.code == abnormal_closure) {
+            outbox_->close(reason);
+        }
+        reason.reason = reason.reason.is_empty() ? "closed" : reason.reason;
+        tell({std::move(reason)});
+        ring_at(now() + time);
+    }
+
+    void owner_has_ended(ExitReason const& how)
+    {
+        // One that was gone before it could be watched has most likely just said its word.
+        bool const has_failed = owner_.cell == nullptr ||
+                                (how.is_abnormal() && how != ExitReason{ExitReason::noproc{}});
+        if (stage_ == Stage::open) {
+            reason_ = {{}, has_failed ? internal_error : normal_closure};
+        }
+        stops_owner_ = false;
+        if (stage_ != Stage::lingering) {
+            linger();
+        }
+    }
+
+    void linger()
+    {
+        stage_ = Stage::lingering;
+        outbox_->close(reason_);
+        post_signal_about(owner_, Signal::Kind::demonitor, address_of(cell()), monitor_);
+        if (stops_owner_) {
+            request_stop(owner_, {});
+        }
+        heard_ = now();
+        ring_at(now() + 1'000);
+    }
+
+    // It waits for as long as the other side reads.
+    bool is_gone(bool is_late)
+    {
+        std::size_t const unsent = connection_->stream().unsent();
+        if (is_at_end_ && (unsent == 0 || !connection_->failure().empty())) {
+            return true;
+        }
+        if (!is_late) {
+            return false;
+        }
+        heard_ = std::exchange(unsent_, unsent) != unsent ? now() : heard_;
+        ring_at(now() + 1'000);
+        return now() - heard_ >= (unsent == 0 ? 1'000 : patience);
+    }
+
+    Network& network_ = Network::of_this_node();
+    std::shared_ptr<Connection> const connection_;
+    std::shared_ptr<Outbox> const outbox_;
+    std::shared_ptr<Window> const window_;
+    std::uint64_t const monitor_ = cell().runtime->new_monitor();
+    Address owner_;
+    Stage stage_ = Stage::unowned;
+    bool stops_owner_ = false;
+    bool has_unread_ = true; // which may hold a message
+    bool is_at_end_ = false; // of what comes
+    std::int64_t heard_ = 0;
+    std::size_t unsent_ = 0;
+    NetEvent::Closed reason_;
+    Timer timer_;
+};
+
+} // namespace
+
+Task<NetSocket> open_socket(std::shared_ptr<Connection> connection,
+                            std::unique_ptr<Framing> framing, SocketSettings settings,
+                            NetAccept accept)
+{
+    Runtime& runtime = *current_cell().runtime;
+    Cell& cell = open_cell(runtime);
+    Address const own = address_of(cell);
+    auto const outbox = std::make_shared<Outbox>(connection, std::move(framing), settings, own,
+                                                 Network::of_this_node().next_flusher());
+    cell.body = new SocketBody(cell, std::move(connection), outbox);
+    runtime.ready(cell);
+
+    Address owner;
+    AtExit const hand_over(nullptr, [&](void*) {
+        // An actor that was spawned for one client would else stay for ever.
+        bool const is_new = owner.cell != nullptr && !owner.is_grain() &&
+                            owner.cell->owner == Owner::nobody &&
+                            static_cast<std::int32_t>(owner.number - own.number) > 0;
+        post_call(own, make_call([owner, ends = is_new && settings.was_accepted](Cell& socket) {
+                      static_cast<SocketBody&>(*socket.body).give_to(owner, ends);
+                  }));
+    });
+    auto accepting = accept(NetSocket(outbox));
+    Result<ActorRef<NetEvent>, Error> const accepted = co_await accepting;
+    if (accepted.is_error()) {
+        throw EscapedError(accepted.error(), accepted.where());
+    }
+    owner = accepted->address();
+    co_return NetSocket(outbox);
+}
+
+} // namespace janus::detail

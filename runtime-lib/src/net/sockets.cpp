@@ -1,0 +1,243 @@
+#include <janus/net.hpp>
+
+#include <janus/nursery.hpp>
+
+#include "actor/pledge.hpp"
+#include "message/effect_buffer.hpp"
+#include "net/acceptor.hpp"
+#include "net/socket_body.hpp"
+
+namespace janus {
+
+namespace detail {
+
+namespace {
+
+// Lies among the answers that a grain holds back until its commit.
+class AfterCommit final : public AnswerSlot, AnswerListener {
+public:
+    explicit AfterCommit(std::function<void()> work)
+        : AnswerSlot(own_operations), work_(std::move(work))
+    {
+        listener = this;
+        owners = 0;
+    }
+
+private:
+    void answered() noexcept override { work_(); }
+    static void ignore(AnswerSlot&, AskError) {}
+    static void destroy(AnswerSlot* slot) noexcept { delete static_cast<AfterCommit*>(slot); }
+    static constexpr AnswerOperations own_operations{&ignore, &destroy, false};
+
+    std::function<void()> const work_;
+};
+
+template <class F> void as_effect(std::shared_ptr<Outbox> const& outbox, F work)
+{
+    if (EffectBuffer* const effects = current().effects; effects != nullptr && outbox) {
+        effects->hold_answer(*new AfterCommit([outbox, work] { work(*outbox); }));
+    } else if (outbox) {
+        work(*outbox);
+    }
+}
+
+void send_to(std::shared_ptr<Outbox> const& outbox, Outgoing const& message)
+{
+    if (current().effects == nullptr || outbox == nullptr) {
+        return outbox ? outbox->send(message) : void();
+    }
+    std::string framed; // now, for it may panic
+    outbox->framing->write(framed, message);
+    as_effect(outbox, [framed](Outbox& later) { later.send({.data = framed, .is_framed = true}); });
+}
+
+struct Listening {
+    ~Listening() { acceptor->stop(); }
+
+    std::shared_ptr<Acceptor> acceptor;
+    NetAccept accept;
+    NetFraming framing;
+    std::int64_t max_message;
+    SocketSettings settings;
+    std::string who = own_name();
+};
+
+Task<> welcome(std::shared_ptr<Listening const> port, std::shared_ptr<Connection> connection)
+{
+    // No actor is made for who fails the handshake.
+    connection->set_reader(&current_cell());
+    connection->idle_since = now_milliseconds(current_cell());
+    WaitUntil greeting(deadline_in(10'000), [&] {
+        return connection->stream().unsent() == 0 || connection->has_ended();
+    });
+    co_await greeting;
+    if (connection->stream().unsent() != 0) {
+        co_return;
+    }
+    connection->idle_since = no_deadline;
+    try {
+        auto opening = open_socket(connection, make_framing(port->framing, port->max_message),
+                                   port->settings, port->accept);
+        co_await opening;
+    } catch (Cancelled const&) {
+    } catch (...) {
+        report_failure(std::current_exception(), port->who,
+                       "accepting " + connection->address().to_std());
+    }
+}
+
+Task<> welcome_all(std::shared_ptr<Listening const> port)
+{
+    Nursery const welcoming = open_nursery();
+    BlockExit exit;
+    try {
+        for (;;) {
+            auto waiting = port->acceptor->next();
+            std::shared_ptr<Connection> const connection = co_await waiting;
+            if (connection == nullptr) {
+                break;
+            }
+            welcoming.spawn_sharing([port, connection] { return welcome(port, connection); });
+        }
+    } catch (Cancelled const&) {
+        welcoming.cancel();
+    }
+    auto closing = welcoming.close(exit);
+    co_await closing;
+}
+
+Task<NetListener> listen_with(std::function<Listening*()> open)
+{
+    std::shared_ptr<Listening const> const port(open());
+    make_framing(port->framing, 0); // or fails now
+    spawn_sharing_task([port] { return welcome_all(port); });
+    co_return NetListener(port->acceptor);
+}
+
+Task<NetSocket> connect_to(Destination to, NetFraming framing, std::int64_t max_message,
+                           SocketSettings settings, NetAccept accept, std::int64_t timeout)
+{
+    require(Pledge::net_connect);
+    std::unique_ptr<Framing> frames = make_framing(framing, max_message);
+    auto dialling = Network::of_this_node().dial(to, deadline_in(timeout));
+    std::shared_ptr<Connection> const connection = co_await dialling;
+    auto opening = open_socket(connection, std::move(frames), settings, accept);
+    NetSocket const socket = co_await opening;
+    co_return socket;
+}
+
+Task<bool> flushed(std::shared_ptr<Outbox> outbox)
+{
+    WaitUntil sending(no_deadline, [&] { return outbox == nullptr || outbox->is_sent(); });
+    co_await sending;
+    co_return outbox != nullptr && outbox->is_open();
+}
+
+} // namespace
+
+} // namespace detail
+
+String NetError::message() const
+{
+    return which(*this) == Case::Failed ? as<Failed>(*this).message : String(case_name(*this));
+}
+
+void NetSocket::send(String const& text) const
+{
+    detail::send_to(outbox_, {text.view()});
+}
+
+void NetSocket::send(Bytes const& data) const
+{
+    detail::send_to(outbox_, {data.view(), false});
+}
+
+void NetSocket::send_event(String const& name, String const& data, String const& id) const
+{
+    detail::send_to(outbox_, {data.view(), true, name.view(), id.view()});
+}
+
+Task<bool> NetSocket::flush() const
+{
+    return detail::flushed(outbox_);
+}
+
+void NetSocket::close(std::int64_t code, String const& reason) const
+{
+    detail::as_effect(outbox_, [=](detail::Outbox& outbox) { outbox.close({reason, code}); });
+}
+
+void NetSocket::finish() const
+{
+    detail::as_effect(outbox_, [](detail::Outbox& outbox) { outbox.finish(); });
+}
+
+void NetSocket::abort() const
+{
+    detail::as_effect(outbox_, [](detail::Outbox& outbox) {
+        outbox.abort({"aborted", detail::abnormal_closure});
+    });
+}
+
+bool NetSocket::is_open() const
+{
+    return outbox_ && outbox_->is_open();
+}
+
+String NetSocket::address() const
+{
+    return outbox_ ? outbox_->address : String();
+}
+
+String NetSocket::protocol() const
+{
+    return outbox_ ? outbox_->settings.protocol : String();
+}
+
+std::int64_t NetListener::port() const
+{
+    return acceptor_ ? acceptor_->port() : 0;
+}
+
+void NetListener::stop() const
+{
+    if (acceptor_) {
+        acceptor_->stop();
+    }
+}
+
+String NetListener::to_text() const
+{
+    return "Listener(" + std::to_string(port()) + ")";
+}
+
+NetTask<NetListener> net_listen(std::int64_t port, NetAccept accept, NetFraming framing,
+                                String address, String tls, NetSlow slow, std::int64_t outbox,
+                                std::int64_t max_message, std::int64_t idle, bool half_open,
+                                std::int64_t max_connections)
+{
+    return detail::as_result(detail::listen_with([=] {
+        return new detail::Listening{detail::Acceptor::open(port, address, tls, max_connections),
+                                     accept,
+                                     framing,
+                                     max_message,
+                                     {.slow = slow,
+                                      .outbox = outbox,
+                                      .idle = idle,
+                                      .half_open = half_open,
+                                      .was_accepted = true}};
+    }));
+}
+
+NetTask<NetSocket> net_connect(String host, std::int64_t port, NetAccept accept, NetFraming framing,
+                               String tls, NetSlow slow, std::int64_t outbox,
+                               std::int64_t max_message, std::int64_t idle, bool half_open,
+                               std::int64_t timeout)
+{
+    return detail::as_result(
+        detail::connect_to({host.to_std(), port, tls.to_std()}, framing, max_message,
+                           {.slow = slow, .outbox = outbox, .idle = idle, .half_open = half_open},
+                           std::move(accept), timeout));
+}
+
+} // namespace janus

@@ -1,0 +1,101 @@
+#pragma once
+// How an actor or a task waits for the network, without holding a worker.
+
+#include <janus/detail/actor/cancellation.hpp>
+#include <janus/detail/message/suspend.hpp>
+#include <janus/detail/message/timer.hpp>
+#include <janus/net.hpp>
+
+#include "message/runtime.hpp"
+
+namespace janus::detail {
+
+// Milliseconds of the runtime's clock.
+using Deadline = std::int64_t;
+inline constexpr Deadline no_deadline = TimerWheel::never;
+
+inline Deadline deadline_in(std::int64_t time)
+{
+    return current_cell().runtime->instant_after(
+        milliseconds(std::clamp<std::int64_t>(time, 0, 1LL << 40)));
+}
+
+// Awaited, it gives false at the deadline, and throws Cancelled. Who makes `holds` true wakes the
+// cell.
+template <class F> class [[nodiscard]] WaitUntil : Waiter {
+public:
+    WaitUntil(Deadline deadline, F holds)
+        : Waiter{.ready = &WaitUntil::is_ready, .cancellable = true, .waits_for = WaitsFor::others},
+          deadline_(deadline), holds_(std::move(holds))
+    {}
+
+    bool await_ready() const { return may_go_on(cell_) && (has_held_ = holds_()); }
+    void await_suspend(std::coroutine_handle<> caller) noexcept
+    {
+        if (deadline_ != no_deadline) {
+            arm(timer_, cell_, deadline_);
+        }
+        suspend(cell_, caller, *this);
+    }
+    bool await_resume() const
+    {
+        if (must_cancel(cell_) || (!has_held_ && !timer_.fired)) {
+            throw Cancelled();
+        }
+        return has_held_;
+    }
+
+private:
+    static bool is_ready(Waiter const& waiter) noexcept
+    {
+        auto const& self = static_cast<WaitUntil const&>(waiter);
+        return (self.has_held_ = self.holds_()) || self.timer_.fired;
+    }
+
+    Cell& cell_ = current_cell();
+    Deadline const deadline_;
+    F holds_;
+    mutable bool has_held_ = false;
+    Timer timer_;
+};
+
+// Its deleter also runs in a coroutine that is destroyed where it waits.
+using AtExit = std::shared_ptr<void>;
+
+// Ends a step on the network. Public functions make a result of it, see `as_result`.
+struct NetFailure {
+    NetError error;
+};
+
+template <class Case> [[noreturn]] void fail_with(Case error)
+{
+    throw NetFailure{{std::move(error)}};
+}
+
+[[noreturn]] inline void fail_because(std::string const& why)
+{
+    fail_with(NetError::Failed{String(why)});
+}
+
+template <class T> NetTask<T> as_result(Task<T> step)
+{
+    try {
+        if constexpr (std::is_void_v<T>) {
+            co_await step;
+            co_return ok;
+        } else {
+            T value = co_await step;
+            co_return value;
+        }
+    } catch (NetFailure const& failure) {
+        co_return failure.error;
+    } catch (Cancelled const&) {
+        throw;
+    } catch (EscapedError const& escaped) { // of an accept function
+        co_return NetError{NetError::Failed{escaped.error().name()}};
+    } catch (ClusterError const& error) { // of an address or of certificates
+        co_return NetError{NetError::Failed{String(error.what()).replace("\n", ". ")}};
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,197 @@
+#include "transport/tls_stream.hpp"
+
+#include <array>
+#include <utility>
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::size_t record_size = 16'384;
+
+// One thread reads while another writes, and OpenSSL allows neither that nor two of one kind.
+class TlsSession {
+public:
+    TlsSession(std::unique_ptr<Stream> stream, SSL* ssl)
+        : plain(std::move(stream)), ssl_(ssl, &SSL_free)
+    {
+        SSL_set_mode(ssl, SSL_MODE_RELEASE_BUFFERS);
+        SSL_set_bio(ssl, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
+    }
+
+    void write(std::string_view bytes, bool is_last = false)
+    {
+        LockGuard const guard(lock_);
+        unsent_ += bytes;
+        finishes_ = finishes_ || is_last;
+        flush();
+    }
+
+    // False: the stream is over, behind `text`.
+    bool decrypt(std::string_view piece, std::string& text)
+    {
+        LockGuard const guard(lock_);
+        BIO_write(SSL_get_rbio(ssl_.get()), piece.data(), static_cast<int>(piece.size()));
+        ERR_clear_error();
+        std::array<char, record_size> record;
+        for (std::size_t size = 0; SSL_read_ex(ssl_.get(), record.data(), record.size(), &size);) {
+            text.append(record.data(), size);
+        }
+        int const outcome = SSL_get_error(ssl_.get(), 0);
+        if (outcome == SSL_ERROR_SSL) {
+            long const verdict = SSL_get_verify_result(ssl_.get());
+            failure = "TLS: " +
+                      (verdict == X509_V_OK ? tls_error() : X509_verify_cert_error_string(verdict));
+            if (refused) {
+                refused(failure, verdict);
+            }
+        }
+        is_established = is_established || SSL_is_init_finished(ssl_.get());
+        flush();
+        return outcome == SSL_ERROR_WANT_READ;
+    }
+
+    std::unique_ptr<Stream> const plain;
+    std::function<void(std::string, long)> refused;
+    std::function<void()> all_sent;
+    std::string failure;
+    std::atomic<bool> is_established{false};
+
+private:
+    // A few records at a time, since OpenSSL's buffer never shrinks.
+    void flush()
+    {
+        std::string const text = is_established ? std::exchange(unsent_, {}) : "";
+        for (std::size_t at = 0, written = 0; at < text.size(); at += 3 * record_size) {
+            SSL_write_ex(ssl_.get(), text.data() + at, std::min(text.size() - at, 3 * record_size),
+                         &written);
+            pass_on();
+        }
+        bool const finishes = is_established && std::exchange(finishes_, false);
+        if (finishes) {
+            SSL_shutdown(ssl_.get());
+        }
+        pass_on();
+        if (finishes) {
+            plain->finish();
+        }
+    }
+
+    void pass_on()
+    {
+        std::array<char, 4 * record_size> piece;
+        for (std::size_t size = 0;
+             BIO_read_ex(SSL_get_wbio(ssl_.get()), piece.data(), piece.size(), &size);) {
+            plain->write({piece.data(), size});
+        }
+    }
+
+    Lock lock_;
+    std::unique_ptr<SSL, void (*)(SSL*)> const ssl_;
+    std::string unsent_; // until the other side has proved who it is
+    bool finishes_ = false;
+};
+
+class TlsStream final : public Stream {
+public:
+    explicit TlsStream(std::shared_ptr<TlsSession> session) : session_(std::move(session)) {}
+
+    void read(Received received) override
+    {
+        std::string nothing;
+        session_->decrypt({}, nothing); // who has dialled says hello
+        session_->plain->read(
+            [open = std::weak_ptr(session_), received](std::string_view piece) mutable {
+                if (auto const session = open.lock(); session && !take(*session, piece, received)) {
+                    open.reset();
+                    received({});
+                }
+            });
+    }
+    void write(std::string_view bytes) override { session_->write(bytes); }
+    bool poll(std::function<bool()> const& goes_on) override { return plain().poll(goes_on); }
+    void pause_reading(bool is_paused) override { plain().pause_reading(is_paused); }
+    std::size_t unsent() override { return session_->is_established ? plain().unsent() : 1; }
+    void on_sent(std::function<void()> sent) override
+    {
+        plain().on_sent(session_->all_sent = sent);
+    }
+    void finish() override { session_->write({}, true); }
+    void abort() override { plain().abort(); }
+    // Many clients leave without a close_notify, so that is none.
+    std::string failure() override
+    {
+        return session_->failure.empty() ? plain().failure() : session_->failure;
+    }
+    std::string other_address() override { return plain().other_address(); }
+
+private:
+    Stream& plain() const { return *session_->plain; }
+
+    static bool take(TlsSession& session, std::string_view piece, Received const& received)
+    {
+        std::string text;
+        bool const was_established = session.is_established;
+        bool const goes_on = !piece.empty() && session.decrypt(piece, text);
+        if (!was_established && session.is_established && session.all_sent) {
+            session.all_sent();
+        }
+        if (!text.empty()) {
+            received(text);
+        }
+        return goes_on;
+    }
+
+    std::shared_ptr<TlsSession> const session_;
+};
+
+} // namespace
+
+std::unique_ptr<Stream> secure(std::unique_ptr<Stream> plain, SSL* session,
+                               std::function<void(std::string, long)> refused)
+{
+    auto made = std::make_shared<TlsSession>(std::move(plain), session);
+    made->refused = std::move(refused);
+    return std::make_unique<TlsStream>(std::move(made));
+}
+
+std::string tls_error()
+{
+    unsigned long const code = ERR_get_error();
+    char const* const reason = ERR_reason_error_string(code);
+    ERR_clear_error();
+    return reason != nullptr ? reason : std::generic_category().message(ERR_GET_REASON(code));
+}
+
+std::vector<std::filesystem::file_time_type> Certificates::file_times() const
+{
+    std::vector<std::filesystem::file_time_type> times;
+    std::error_code error, ignored;
+    for (std::filesystem::directory_iterator file(folder_, error), end; !error && file != end;
+         file.increment(error)) {
+        times.push_back(file->last_write_time(ignored));
+    }
+    return times;
+}
+
+SSL* Certificates::new_session(bool has_dialled)
+{
+    LockGuard const guard(lock_);
+    try {
+        if (auto now = file_times(); now != read_at_) {
+            context_ = read_();
+            read_at_ = std::move(now);
+        }
+    } catch (ClusterError const& error) { // perhaps only half of them are replaced yet
+        std::string const text = error.what();
+        warn_(text.substr(0, text.find('\n')) + "; the former certificates stay in use");
+    }
+    SSL* const session = SSL_new(context_.get());
+    has_dialled ? SSL_set_connect_state(session) : SSL_set_accept_state(session);
+    return session;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,23 @@
+# Sockets and HTTP: our own clients in the simulator and on the real network, then those of others
+# (Node, ws, curl, wrk, ab, Chromium). Without Node or Chromium their tests say "skipped".
+
+set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
+add_executable(net_site)
+janus_own_target(net_site)
+janus_add_sources(net_site SOURCES site.jan PROGRAM)
+
+set(here "${CMAKE_CURRENT_SOURCE_DIR}")
+foreach(name sockets http)
+  add_test(NAME "${JANUS_TEST_PREFIX}net/${name}" COMMAND janusc test "${here}/${name}_test.jan")
+  add_test(NAME "${JANUS_TEST_PREFIX}net/${name} simulated"
+    COMMAND janusc test --sim --seeds 5 --faults all "${here}/${name}_test.jan")
+endforeach()
+add_test(NAME "${JANUS_TEST_PREFIX}net/chat simulated" COMMAND janusc test --sim --nodes 3
+  --seeds 20 --faults all "${PROJECT_SOURCE_DIR}/examples/chat/main.jan")
+foreach(name websocket http_clients tls browser)
+  add_test(NAME "${JANUS_TEST_PREFIX}net/${name}"
+    COMMAND bash "${here}/with_node.sh" "$<TARGET_FILE_DIR:janusc>" "${here}/${name}.js")
+endforeach()
+get_property(tests DIRECTORY PROPERTY TESTS)
+set_tests_properties(${tests} PROPERTIES LABELS net TIMEOUT 300 SKIP_RETURN_CODE 77
+  ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")

@@ -1,0 +1,110 @@
+// The two examples in windows of Chromium, which is driven over its DevTools pipe.
+const fs = require("node:fs");
+const net = require("node:net");
+const { spawn } = require("node:child_process");
+const { assert, needs, once, start, started, tests } = require("./programs");
+
+needs("chromium");
+const browser = spawn("chromium", ["--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--remote-debugging-pipe", "--user-data-dir=profile"],
+  { stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"] });
+started.push(Object.assign(browser, { said: "" }));
+const waiting = [null];
+let unread = "";
+browser.stdio[4].setEncoding("utf8").on("data", (text) => {
+  const messages = (unread + text).split("\0");
+  unread = messages.pop();
+  messages.map(JSON.parse).forEach(({ id, result }) => waiting[id]?.(result));
+});
+const call = (method, params, sessionId) => new Promise((done) =>
+  browser.stdio[3].write(JSON.stringify({ id: waiting.push(done) - 1, method, params, sessionId }) + "\0"));
+
+async function open(port) {
+  const { targetId } = await call("Target.createTarget", { url: `http://127.0.0.1:${port}/`, newWindow: true });
+  const { sessionId } = await call("Target.attachToTarget", { targetId, flatten: true });
+  const window = {
+    async until(expression) { while ((await call("Runtime.evaluate", { expression }, sessionId))?.result.value !== true); },
+    shows: (id, text) => window.until(`${id}.innerText.includes(${JSON.stringify(text)})`),
+    press: (key, text) => call("Input.dispatchKeyEvent", { type: "keyDown", key, text }, sessionId),
+    async enter(text) {
+      await window.until("document.activeElement.tagName === 'INPUT'");
+      await call("Input.insertText", { text }, sessionId);
+      await window.press("Enter", "\r");
+    },
+    close: () => call("Target.closeTarget", { targetId }),
+  };
+  await window.until("document.title !== '' && document.readyState === 'complete'");
+  return window;
+}
+
+const example = (name, words) => start(`exec ${name} --store ${process.cwd()}/${name}.db ${words}`, { cwd: `${__dirname}/../../examples/${name}` });
+
+async function play(first, second) {
+  const left = await open(first.ports[0]);
+  await left.shows("note", "Waiting");
+  const right = await open(second.ports[0]);
+  await right.shows("note", "green paddle");
+  await right.press("ArrowUp");
+  await left.until("paddles[1].style.transform === 'translateY(-8px)'");
+  await left.until("/^[1-5] : 0/.test(score.innerText)");
+  await right.close();
+  await left.shows("note", "You have won");
+  await left.close();
+}
+
+tests({
+  async "two windows and a terminal chat, also after a restart"() {
+    let chat = await example("chat", "0 0");
+    const [ann, bob] = [await open(chat.ports[0]), await open(chat.ports[0])];
+    await ann.enter("ann");
+    await ann.shows("here", "ann");
+    await bob.enter("bob");
+    await ann.enter("<b>hello</b>");
+    await bob.shows("lines", "ann: <b>hello</b>");
+    const terminal = net.connect(chat.ports[1], "127.0.0.1");
+    terminal.write("cid\r\nhi\r\n");
+    for (let heard = ""; !heard.includes("ann: <b>");) heard += await once(terminal, "data");
+    await ann.shows("here", "ann, bob, cid");
+    await ann.shows("lines", "cid: hi");
+    terminal.end();
+    await bob.close();
+    await ann.until("here.innerText === 'here: ann'");
+    await chat.end();
+    await ann.shows("here", "away");
+    chat = await example("chat", `${chat.ports[0]} 0`);
+    await ann.shows("here", "ann");
+    await ann.shows("lines", "cid: hi");
+    await ann.close();
+    await chat.end();
+  },
+  async "so does the chat of the tour"() {
+    const [, program, , page] = fs.readFileSync(`${__dirname}/../../docs/tour/15-sockets.md`, "utf8").split(/^```.*$/m);
+    const free = [net.createServer().listen(0), net.createServer().listen(0)];
+    const [lines, web] = free.map((server) => server.address().port);
+    free.forEach((server) => server.close());
+    fs.mkdirSync("public");
+    fs.writeFileSync("public/index.html", page);
+    fs.writeFileSync("chat.jan", program.replace(/7000|8080/g, (port) => port === "7000" ? lines : web));
+    const chat = await start("exec janusc run chat.jan");
+    while (!await fetch(`http://127.0.0.1:${web}`).catch(() => false));
+    const window = await open(web);
+    await window.until("socket.readyState === WebSocket.OPEN");
+    await window.enter("here");
+    await window.shows("lines", "here");
+    net.connect(lines, "127.0.0.1").end("there\r\n").resume();
+    await window.shows("lines", "there");
+    await chat.end();
+  },
+  async "two windows play"() {
+    const game = await example("game_server", "0");
+    await play(game, game);
+    await game.end();
+  },
+  async "and the same on three nodes"() {
+    const nodes = await Promise.all([1, 2, 3].map(() => example("game_server", "--cluster pong 0")));
+    await play(nodes[0], nodes[1]);
+    for (const node of nodes) await node.end();
+    assert.doesNotMatch(nodes.map((node) => node.said).join(), /crash/);
+    call("Browser.close");
+    await once(browser, "exit");
+  },
+});

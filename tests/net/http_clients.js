@@ -1,0 +1,68 @@
+// Our HTTP server against curl, wrk, ab and Node.
+const fs = require("node:fs");
+const http = require("node:http");
+const net = require("node:net");
+const { randomBytes } = require("node:crypto");
+const { assert, needs, once, rest, run, start, tests } = require("./programs");
+
+needs("curl", "wrk", "ab");
+const large = randomBytes(3000000);
+fs.mkdirSync("public/sub", { recursive: true });
+Object.entries({ "public/sub/index.html": "0123456789", "public/large": large, "public/.hidden": "", outside: "" })
+  .forEach(([name, content]) => fs.writeFileSync(name, content));
+
+let site, url;
+const status = (options) => run(`curl -s -o /dev/null -w '%{http_code}' ${options}`);
+
+tests({
+  async "files come with etags and in ranges"() {
+    site = await start("ulimit -n 128; exec net_site");
+    url = `http://127.0.0.1:${site.ports[0]}`;
+    const page = await fetch(`${url}/sub`);
+    assert.deepEqual([page.url, page.headers.get("content-type"), await page.text()], [`${url}/sub/`, "text/html; charset=utf-8", "0123456789"]);
+    assert.equal(await status(`-H 'If-None-Match: ${page.headers.get("etag")}' ${url}/sub/`), "304");
+    for (const [range, text] of [["2-4", "234"], ["8-", "89"], ["-3", "789"], ["9-99", "9"], ["10-", "no such range"], ["0-1 -H If-Range:old", "0123456789"]]) {
+      assert.equal(await run(`curl -s -r ${range} ${url}/sub/`), text);
+    }
+    const part = await fetch(`${url}/large`, { headers: { range: "bytes=7-" } });
+    assert(large.subarray(7).equals(Buffer.from(await part.arrayBuffer())));
+    assert.match(await run(`curl -sI ${url}/large`), /Content-Length: 3000000/);
+  },
+  async "nothing outside of the folder is served, and nothing hidden"() {
+    for (const path of ["../outside", "sub%2F..%2F..%2Foutside", ".hidden", "large%00", ""]) {
+      assert.equal(await status(`--path-as-is ${url}/${path}`), "404");
+    }
+  },
+  async "bodies come in chunks and forms, and go in streams"() {
+    assert.equal(await run(`curl -s -T - ${url}/size < public/large`), "3000000");
+    assert.equal(await run(`curl -s -F a=1 -F b=@public/sub/index.html ${url}/form`), '{"a":"1","b":"0123456789"}');
+    assert.equal(await run(`curl -s ${url}/count ${url}/count; curl -s -0 ${url}/count`), "1 2 3 1 2 3 1 2 3");
+    await assert.rejects(fetch(`${url}/count?cut`).then((answer) => answer.text()));
+    assert.equal((await fetch(`${url}/size`, { method: "POST", body: Buffer.alloc(20000000) })).status, 413);
+  },
+  async "a body without a length is named in the log"() {
+    const request = http.request(`${url}/size`, { method: "DELETE", agent: new http.Agent({ keepAlive: true }) });
+    request.on("error", () => {}).write("{}\r\n\r\n");
+    request.end();
+    await site.says("a body without a length");
+  },
+  async "what has no clear end is refused"() {
+    for (const [fields, code] of [["a: b\r\n".repeat(10000), 431], ["Transfer-Encoding: gzip\r\n", 400], ["Content-Length: 1\r\nContent-Length: 2\r\n", 400], ["Content-Length: 5\r\n", 400]]) {
+      const answer = await rest(net.connect(site.ports[0], "127.0.0.1").end(`POST /size HTTP/1.1\r\n${fields}\r\n`));
+      assert.equal(String(answer).slice(9, 12), String(code));
+    }
+  },
+  async "load testers see no error"() {
+    for (const kept of ["", "-k"]) assert.match(await run(`ab ${kept} -n 300 -c 10 ${url}/size`), /Complete requests: +300\nFailed requests: +0/);
+    assert.match(await run(`wrk -t1 -c20 -d1 --timeout 60 ${url}/size`), /read\nRequests.sec/);
+  },
+  async "at the limit of file handles the idle make room"() {
+    const idle = Array.from({ length: 400 }, () => net.connect(site.ports[0], "127.0.0.1").on("error", () => {}));
+    await once(idle.at(-1), "connect");
+    idle.forEach((socket, i) => i % 2 || socket.write("GET /"));
+    assert.equal(await status(`-m 25 ${url}/size`), "200");
+    await site.says("ulimit -n");
+    idle.forEach((socket) => socket.destroy());
+    await site.end();
+  },
+});

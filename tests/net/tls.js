@@ -1,0 +1,56 @@
+// TLS, as a server and as a client.
+const fs = require("node:fs");
+const tls = require("node:tls");
+const https = require("node:https");
+const WebSocket = require("ws");
+const { assert, once, rest, run, start, tests } = require("./programs");
+
+let site, url;
+const ca = () => fs.readFileSync("one/ca.pem");
+
+tests({
+  async "HTTP, WebSockets and lines are served"() {
+    assert.match(await run("net_site one"), /cannot use 'one'.*janusc cert/);
+    await run("janusc cert test one && janusc cert test two && mkdir public && head -c 3000000 /dev/urandom > public/large");
+    site = await start("exec net_site one");
+    url = `https://127.0.0.1:${site.ports[0]}`;
+    await run(`curl ${url.replace("https", "http")}`);
+    assert.equal(await run(`curl -s --cacert one/ca.pem ${url}/large | cmp - public/large`), "");
+    assert.equal(await run(`curl -s --tls-max 1.2 --cacert one/ca.pem -T public/large ${url}/size`), "3000000");
+    const socket = new WebSocket(`${url.replace("http", "ws")}/echo`, { ca: ca() });
+    socket.on("open", () => socket.send("stop"));
+    assert.equal((await once(socket, "close"))[0], 1000);
+    assert.equal(String(await rest(tls.connect(site.ports[1], "127.0.0.1", { ca: ca() }).end("a\nb\n"))), "a\nb\n");
+  },
+  async "our client checks the authority and the name"() {
+    const server = https.createServer({ cert: fs.readFileSync("one/node.pem"), key: fs.readFileSync("one/node.key") },
+      (request, answer) => answer.end(`for ${request.socket.servername}`)).listen(0, "0.0.0.0");
+    await once(server, "listening");
+    const get = (host, folder) => run(`net_site get https://${host}:${server.address().port} ${folder}`);
+    assert.equal(await get("localhost", "one"), "for localhost");
+    assert.equal(await get("127.0.0.2", "one"), "TLS: IP address mismatch");
+    assert.equal(await get("localhost", "system"), "TLS: unable to get local issuer certificate");
+  },
+  async "clients may need a certificate, also when they come back"() {
+    fs.copyFileSync("one/ca.pem", "one/clients.pem");
+    assert.equal(await run(`curl -s --cacert one/ca.pem ${url}/size`), "");
+    assert.equal(await run(`curl -s -0 --cacert one/ca.pem --cert one/node.pem --key one/node.key --no-alpn ${url}/size ${url}/size`), "00");
+    assert.equal(await run(`net_site get ${url}/size one`), "0");
+    fs.rmSync("one/clients.pem");
+    assert.equal(await run(`curl -s --cacert one/ca.pem ${url}/size`), "0");
+  },
+  async "certificates are read again, once both files are there"() {
+    fs.copyFileSync("two/node.pem", "one/node.pem");
+    assert.equal(await run(`curl -s --cacert one/ca.pem ${url}/size`), "0");
+    await site.says("the former certificates stay in use");
+    fs.copyFileSync("two/node.key", "one/node.key");
+    assert.equal(await run(`net_site get ${url}/size two`), "0");
+  },
+  async "both sides say that a certificate has run out"() {
+    await run("openssl req -new -key two/node.key -subj /CN=old -addext subjectAltName=IP:127.0.0.1 -out old.csr");
+    await run("openssl x509 -req -in old.csr -copy_extensions copy -CA two/ca.pem -CAkey two/ca.key -days -1 -out one/node.pem");
+    assert.equal(await run(`net_site get ${url}/size two`), "TLS: certificate has expired");
+    await site.says("has expired");
+    await site.end();
+  },
+});

@@ -1,0 +1,7 @@
+#!/usr/bin/env bash
+# with_node.sh BIN SCRIPT: runs the script in an empty folder, with our programs on the path.
+export PATH=$1:$PATH NODE_PATH=${NODE_PATH:+$NODE_PATH:}/usr/share/nodejs
+node -e 'require("ws")' 2>/dev/null || { echo "skipped: needs nodejs and node-ws" && exit 77; }
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work" && node "$2"
