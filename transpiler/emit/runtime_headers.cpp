@@ -24,6 +24,7 @@ constexpr std::array headers{
     Header{"detail/files/c_style.hpp",
            " fs_* str_* string_* time_sleep_* vector_* with_length with_lengths "},
     Header{"detail/message/module_variables.hpp", " ModuleVariables node_local "},
+    Header{"detail/message/strips.hpp", " Strips endless outlined "},
     Header{"detail/task/as_task.hpp", " as_task "},
     Header{"detail/wire/wire_message.hpp", " wire_message "},
     Header{"encoding.hpp", " DecodeError Url base64_* crypto_* date_* hex_* url_* uuid_* "},
@@ -46,7 +47,10 @@ constexpr std::array headers{
     Header{"supervisor.hpp", " AutoShutdown Backoff ChildSpec ChildStatus Intensity Restart "
                              "Shutdown Strategy Supervisor SupervisorRef child pool start "},
     Header{"testing.hpp", " RegisteredTests comparison_failed run_tests test_case "},
+    Header{"values/fused.hpp", " fused "},
     Header{"values/header_lines.hpp", " HeaderLines "},
+    Header{"values/hoisted.hpp", " Hoisted versioned "},
+    Header{"values/indexed.hpp", " backwards enumerated zipped "},
     Header{"values/type_spelling.hpp", " generic_name "},
     Header{"waiting.hpp", " waiting "},
 };

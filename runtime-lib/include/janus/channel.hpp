@@ -44,79 +44,62 @@ private:
     {
         static_cast<std::optional<T>*>(into)->emplace(std::move(*static_cast<T*>(from)));
     }
-    std::int64_t buffered() const noexcept override
-    {
-        return static_cast<std::int64_t>(buffer_.size());
-    }
 
     std::deque<T> buffer_;
 };
 
-// A wait for one operation.
-class OneOperation : Waiter {
+// A send or receive, which begins when it is made.
+class OneOperation {
 public:
-    OneOperation(ChannelQueue& queue, bool sends, void* slot, std::source_location where)
-        : Waiter{.ready = &OneOperation::is_ready,
-                 .cancellable = true,
-                 .waits_for = WaitsFor::others},
-          operation_(queue, sends, slot), where_(where)
-    {}
     OneOperation(OneOperation const&) = delete;
     OneOperation& operator=(OneOperation const&) = delete;
 
-    bool await_ready()
-    {
-        Cell& cell = current_cell();
-        if (!may_go_on(cell)) {
-            return false;
-        }
-        selection_.begin(cell, operations(), false, true);
-        return selection_.is_settled();
-    }
-    void await_suspend(std::coroutine_handle<> caller)
-    {
-        Cell& cell = current_cell();
-        if (!must_cancel(cell)) {
-            selection_.begin(cell, operations(), true, true);
-        }
-        suspend(cell, caller, *this);
-    }
+    bool await_ready() const noexcept { return !wait_; }
+    void await_suspend(std::coroutine_handle<> caller) { suspend(current_cell(), caller, *wait_); }
 
 protected:
+    OneOperation() noexcept {}
     ~OneOperation() = default;
 
-    // Before the value and the channel go away.
-    void withdraw() noexcept { selection_.withdraw(operations()); }
-
-    // False: the channel is closed.
-    bool finish()
+    void begin(std::shared_ptr<ChannelQueue> const& channel, bool sends, void* slot,
+               std::source_location where);
+    // Before the value goes away.
+    void withdraw() noexcept
     {
-        int const outcome = selection_.withdraw(operations());
-        if (outcome == Selection::undecided) {
-            throw Cancelled(where_);
+        if (wait_) {
+            end_wait();
         }
-        return outcome >= 0;
     }
+    // False: the channel is closed.
+    bool finish() { return !wait_ || finish_wait(); }
 
 private:
-    static bool is_ready(Waiter const& waiter) noexcept
-    {
-        return static_cast<OneOperation const&>(waiter).selection_.is_settled();
-    }
-    std::array<ChannelOperation*, 1> operations() { return {&operation_}; }
+    // Most operations are done at once, and need none.
+    struct Wait : Waiter {
+        Wait(std::shared_ptr<ChannelQueue> const& on, bool sends, void* slot,
+             std::source_location at);
 
-    ChannelOperation operation_;
-    Selection selection_;
-    std::source_location where_;
+        std::shared_ptr<ChannelQueue> channel;
+        ChannelOperation operation;
+        Selection selection;
+        std::source_location where;
+    };
+
+    static bool is_ready(Waiter const& waiter) noexcept;
+    int end_wait() noexcept;
+    bool finish_wait();
+
+    std::optional<Wait> wait_;
 };
 
 } // namespace detail
 
 template <class T> class [[nodiscard]] Receiving : public detail::OneOperation {
 public:
-    Receiving(std::shared_ptr<detail::ChannelOf<T>> channel, std::source_location where)
-        : OneOperation(*channel, false, &value_, where), channel_(std::move(channel))
-    {}
+    Receiving(std::shared_ptr<detail::ChannelQueue> const& channel, std::source_location where)
+    {
+        begin(channel, false, &value_, where);
+    }
     ~Receiving() { withdraw(); }
     Result<T, ChannelError> await_resume()
     {
@@ -127,16 +110,17 @@ public:
     }
 
 private:
-    std::shared_ptr<detail::ChannelOf<T>> channel_;
     std::optional<T> value_;
 };
 
 template <class T> class [[nodiscard]] SendingInto : public detail::OneOperation {
 public:
-    SendingInto(std::shared_ptr<detail::ChannelOf<T>> channel, T value, std::source_location where)
-        : OneOperation(*channel, true, &value_, where), channel_(std::move(channel)),
-          value_(std::move(value))
-    {}
+    SendingInto(std::shared_ptr<detail::ChannelQueue> const& channel, T value,
+                std::source_location where)
+        : value_(std::move(value))
+    {
+        begin(channel, true, &value_, where);
+    }
     ~SendingInto() { withdraw(); }
     Result<void, ChannelError> await_resume()
     {
@@ -147,21 +131,17 @@ public:
     }
 
 private:
-    std::shared_ptr<detail::ChannelOf<T>> channel_;
     T value_;
 };
 
-// The cases of a select.
+// The cases of a select. The channel must outlive them.
 template <class T> class ReceiveCase {
 public:
-    explicit ReceiveCase(std::shared_ptr<detail::ChannelOf<T>> channel)
-        : channel_(std::move(channel)), operation(*channel_, false, &value_)
-    {}
+    explicit ReceiveCase(detail::ChannelQueue& channel) : operation(channel, false, &value_) {}
     // The received value, once this case was chosen.
     T take() { return *std::move(value_); }
 
 private:
-    std::shared_ptr<detail::ChannelOf<T>> channel_;
     std::optional<T> value_;
 
 public:
@@ -170,13 +150,11 @@ public:
 
 template <class T> class SendCase {
 public:
-    SendCase(std::shared_ptr<detail::ChannelOf<T>> channel, T value)
-        : channel_(std::move(channel)), value_(std::move(value)),
-          operation(*channel_, true, &value_)
+    SendCase(detail::ChannelQueue& channel, T value)
+        : value_(std::move(value)), operation(channel, true, &value_)
     {}
 
 private:
-    std::shared_ptr<detail::ChannelOf<T>> channel_;
     T value_;
 
 public:
@@ -184,8 +162,6 @@ public:
 };
 
 template <class T> class Channel {
-    using State = detail::ChannelOf<T>;
-
 public:
     Channel() : Channel(0) {}
     static Channel buffered(std::int64_t capacity,
@@ -218,8 +194,8 @@ public:
         }
         return *std::move(value);
     }
-    SendCase<T> send_case(T value) const { return SendCase<T>(state_, std::move(value)); }
-    ReceiveCase<T> receive_case() const { return ReceiveCase<T>(state_); }
+    SendCase<T> send_case(T value) const { return SendCase<T>(*state_, std::move(value)); }
+    ReceiveCase<T> receive_case() const { return ReceiveCase<T>(*state_); }
 
     void close() const noexcept { state_->close(); }
     bool is_closed() const noexcept { return state_->is_closed(); }
@@ -229,9 +205,11 @@ public:
     friend bool operator==(Channel const&, Channel const&) = default;
 
 private:
-    explicit Channel(std::int64_t capacity) : state_(std::make_shared<State>(capacity)) {}
+    explicit Channel(std::int64_t capacity)
+        : state_(std::make_shared<detail::ChannelOf<T>>(capacity))
+    {}
 
-    std::shared_ptr<State> state_;
+    std::shared_ptr<detail::ChannelQueue> state_;
 };
 
 } // namespace janus

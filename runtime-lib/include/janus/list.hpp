@@ -367,6 +367,7 @@ public:
 
 private:
     template <class> friend class Slice;
+    template <class, bool> friend class Hoisted;
     friend detail::JournalAccess;
 
     // A callback may change the list it was called from; the walk sees the elements of its start.

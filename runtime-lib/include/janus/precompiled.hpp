@@ -4,9 +4,12 @@
 
 #include <janus/actor.hpp>
 #include <janus/detail/message/module_variables.hpp>
+#include <janus/detail/message/strips.hpp>
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/testing.hpp>
+#include <janus/values/fused.hpp>
 #include <janus/values/header_lines.hpp>
+#include <janus/values/hoisted.hpp>
 
 // clang keeps their code beside the header; g++ would instantiate them again for each module.
 #ifdef __clang__

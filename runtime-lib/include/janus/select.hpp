@@ -27,9 +27,16 @@ public:
         : Waiter{.ready = &Selecting::is_ready,
                  .cancellable = true,
                  .waits_for = detail::WaitsFor::others},
-          operations_{&cases.operation...}, where_(where)
+          where_(where)
     {
-        number_operations();
+        if constexpr (sizeof...(cases) <= few) {
+            few_ = {&cases.operation...};
+            operations_ = std::span(few_).first(sizeof...(cases));
+        } else {
+            operations_ = many_ = {&cases.operation...};
+        }
+        [[maybe_unused]] int index = 0;
+        ((cases.operation.index = index++), ...);
     }
     Selecting(Selecting const&) = delete;
     Selecting& operator=(Selecting const&) = delete;
@@ -46,10 +53,12 @@ public:
 
 private:
     static bool is_ready(Waiter const& waiter) noexcept;
-    void number_operations() noexcept;
     bool closed_ends() const noexcept { return !timeout_ && !has_default_; }
 
-    std::vector<detail::ChannelOperation*> operations_;
+    static constexpr std::size_t few = 4;
+    std::array<detail::ChannelOperation*, few> few_;
+    std::vector<detail::ChannelOperation*> many_;
+    std::span<detail::ChannelOperation*> operations_; // one of the two
     detail::Selection selection_;
     std::optional<Duration> timeout_;
     bool has_default_ = false;

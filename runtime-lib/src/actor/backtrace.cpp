@@ -88,9 +88,12 @@ void add_symbol(void* frames, std::uintptr_t, char const* symbol, std::uintptr_t
 int add_frame(void* frames, std::uintptr_t, char const* file, int line, char const* function)
 {
     if (file != nullptr) {
+        // Inlined functions may be known without their namespace.
+        bool const is_runtime =
+            std::string_view(file).find("include/janus/") != std::string_view::npos;
         std::string const place = line > 0 ? place_text(file, line) : std::string();
         static_cast<std::vector<Frame>*>(frames)->push_back(
-            {function == nullptr ? std::string() : readable(function),
+            {function == nullptr || is_runtime ? std::string() : readable(function),
              place.substr(place.rfind('/') + 1)});
     }
     return 0;
@@ -140,14 +143,19 @@ std::vector<Frame> frames_of(void* address)
 std::string backtrace_text(std::vector<void*> const& addresses)
 {
     std::string text;
+    std::string inner_place; // in an inlined lambda, which counts as a part of the function around
     for (void* const address : addresses) {
         for (Frame const& frame : frames_of(address)) {
             if (is_machinery(frame.function)) {
                 continue;
             }
-            text += "\n    at " + frame.function;
-            if (!frame.place.empty()) {
-                text += " (" + frame.place + ')';
+            if (inner_place.empty()) {
+                inner_place = frame.place;
+            }
+            if (frame.function != "operator") {
+                text += "\n    at " + frame.function +
+                        (inner_place.empty() ? "" : " (" + inner_place + ')');
+                inner_place.clear();
             }
         }
     }

@@ -59,6 +59,7 @@ Turn begin_interleaved(Cell& cell, Envelope* envelope)
     count_taken(cell, level_of(*envelope));
     envelope->next = cell.queue;
     cell.queue = envelope;
+    cell.body->near_end = nullptr;
     end_turn_soon(cell); // so that the run stops at its first receive
     try {
         cell.root = cell.body->run_interleaved().release();

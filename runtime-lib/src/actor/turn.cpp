@@ -32,6 +32,8 @@ void requeue(Cell& cell) noexcept
 {
     if (cell.in_place != nullptr) {
         absorb(cell);
+    } else if (cell.backlog.load(std::memory_order_relaxed) >= long_inbox) {
+        absorb_early(cell);
     }
     settle_consumed(cell);
     Worker* const worker = this_thread().worker;

@@ -24,10 +24,15 @@ bool has_capacity(Address address) noexcept
                                          cell.backlog.load(std::memory_order_relaxed));
 }
 
+bool may_pause(Cell const* sender, Address target) noexcept
+{
+    return sender != nullptr && sender != target.cell &&
+           !sender->backpressure.load(std::memory_order_relaxed);
+}
+
 bool capacity_or_wait(Cell& sender, Address target) noexcept
 {
-    if (target.cell == &sender || sender.backpressure.load(std::memory_order_relaxed) ||
-        has_capacity(target)) {
+    if (!may_pause(&sender, target) || has_capacity(target)) {
         return true;
     }
     sender.runtime->add_waiting_sender(*target.cell, sender);
@@ -39,7 +44,7 @@ bool capacity_or_wait(Cell& sender, Address target) noexcept
 void pause_before_next_message(Address target) noexcept
 {
     Cell* const sender = this_thread().cell;
-    if (sender != nullptr && sender != target.cell) {
+    if (may_pause(sender, target)) {
         sender->runtime->life().pause_before_next_message(*sender, target);
     }
 }

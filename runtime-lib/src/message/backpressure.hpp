@@ -7,6 +7,9 @@
 
 namespace janus::detail {
 
+// Not for itself, nor while others wait for it: no cycle of pauses can close.
+bool may_pause(Cell const* sender, Address target) noexcept;
+
 // The mailbox can take a message without going over its limit, or nobody is there any more.
 bool has_capacity(Address address) noexcept;
 // True: there is room, or the sender must not wait. False: it is woken when there is some.

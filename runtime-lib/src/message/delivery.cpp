@@ -68,7 +68,7 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
             count_refused(cell, *envelope);
             return Delivery::dead;
         }
-        Level const level = level_with(word, *envelope);
+        Level const level = level_with(cell, word, *envelope);
         Level const total = level + cell.backlog.load(std::memory_order_relaxed);
         outcome = Delivery::delivered;
         if (kind.limits.are_exceeded_by(total)) {
@@ -174,7 +174,7 @@ enum class Plainly : std::uint8_t { not_at_all, delivered, delivered_to_few, del
     MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
     count_in(cell, *envelope);
     std::uintptr_t word = cell.inbox.load(std::memory_order_acquire);
-    Level const level = level_with(word, *envelope);
+    Level const level = level_with(cell, word, *envelope);
     // One attempt: what a second one would need to keep costs every message.
     if ((word & closed) != 0 ||
         !limits.surely_allow(level + cell.backlog.load(std::memory_order_relaxed)) ||
@@ -255,7 +255,7 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     bool const is_full = post_with_care(to, envelope, Limit::policy) == Delivery::overfull;
     Cell* const sender = this_thread().cell;
     bool const ends = ends_loop(sender, full);
-    if (is_full && sender != nullptr) {
+    if (is_full && may_pause(sender, to)) {
         full = to;
         return true;
     }

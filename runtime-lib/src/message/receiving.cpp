@@ -5,6 +5,7 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/answer_slot.hpp>
+#include <janus/detail/message/body.hpp>
 #include <janus/detail/message/envelope.hpp>
 #include <janus/mailbox.hpp>
 
@@ -40,6 +41,7 @@ void count_left(Cell& cell, Envelope const& envelope) noexcept
 inline void fetch_soon(Envelope const* envelope) noexcept
 {
     __builtin_prefetch(envelope);
+    __builtin_prefetch(reinterpret_cast<void*>(reinterpret_cast<std::uintptr_t>(envelope) + 64));
 }
 
 // An envelope of another generation: a surplus, or sent to the actor that lived in this cell
@@ -88,6 +90,48 @@ inline void fetch_soon(Envelope const* envelope) noexcept
     }
 }
 
+// Those above `in_place`, the oldest first.
+template <bool is_long> Envelope* reverse(Cell& cell, Envelope* top, Envelope* in_place) noexcept
+{
+    std::uint32_t const generation = cell.generation.load(std::memory_order_relaxed);
+    RecentEnvelopes recent{};
+    Envelope* near_end = nullptr;
+    Envelope* first = nullptr;
+    Level taken = 0;
+    for (Envelope* envelope = top; envelope != in_place;) {
+        Envelope* const older = envelope->next;
+        fetch_soon(envelope->ahead);
+        if (envelope->generation != generation) [[unlikely]] {
+            envelope = take_foreign(cell, envelope);
+            continue;
+        }
+        if (envelope->operations == &stop_marker) [[unlikely]] {
+            count_left(cell, *envelope);
+            free_envelope(envelope);
+            cell.runtime->life().stop_was_requested(cell);
+            close_after(cell, std::exchange(first, nullptr));
+            taken = 0;
+            near_end = nullptr;
+        } else {
+            envelope->next = first;
+            envelope->ahead =
+                is_long ? std::exchange(recent[messages_of(taken) % recent.size()], envelope)
+                        : first;
+            if (is_long && messages_of(taken) == recent.size()) {
+                near_end = envelope;
+            }
+            first = envelope;
+            taken += level_of(*envelope);
+        }
+        envelope = older;
+    }
+    count_taken(cell, taken);
+    if (cell.body != nullptr) {
+        cell.body->near_end = near_end;
+    }
+    return first;
+}
+
 } // namespace
 
 void show_consumed(Cell& cell) noexcept
@@ -118,32 +162,13 @@ void absorb(Cell& cell) noexcept
         cell.queue = only;
         return;
     }
-    Envelope* first = nullptr;
-    Level taken = 0;
-    for (Envelope* envelope = newest(word); envelope != in_place;) {
-        Envelope* const older = envelope->next;
-        fetch_soon(envelope->below_next);
-        if (envelope->generation != generation) [[unlikely]] {
-            envelope = take_foreign(cell, envelope);
-            continue;
-        }
-        if (envelope->operations == &stop_marker) [[unlikely]] {
-            count_left(cell, *envelope);
-            free_envelope(envelope);
-            cell.runtime->life().stop_was_requested(cell);
-            close_after(cell, std::exchange(first, nullptr));
-            taken = 0;
-        } else {
-            envelope->next = first;
-            first = envelope;
-            taken += level_of(*envelope);
-        }
-        envelope = older;
-    }
+    Envelope* const first =
+        inbox_level(word) + cell.backlog.load(std::memory_order_relaxed) < long_inbox
+            ? reverse<false>(cell, newest(word), in_place)
+            : reverse<true>(cell, newest(word), in_place);
     if (in_place != nullptr) {
         moved_out(*in_place);
     }
-    count_taken(cell, taken);
     if (cell.queue == nullptr) [[likely]] {
         cell.queue = first;
         return;
@@ -153,6 +178,38 @@ void absorb(Cell& cell) noexcept
         last = last->next;
     }
     last->next = first;
+}
+
+void absorb_early(Cell& cell) noexcept
+{
+    auto const further_on = [](Envelope* envelope) {
+        for (std::size_t i = 0; i < RecentEnvelopes{}.size() && envelope != nullptr; ++i) {
+            envelope = envelope->next;
+        }
+        return envelope;
+    };
+    // `near_end` lies that far before the end, so in a shorter queue it is gone. Grains and
+    // `drop_oldest` have their own ways with the queue.
+    if (cell.body == nullptr || cell.owner.load(std::memory_order_relaxed) == Owner::grain ||
+        cell.kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::drop_oldest ||
+        newest(cell.inbox.load(std::memory_order_relaxed)) == nullptr ||
+        further_on(cell.queue) == nullptr) {
+        return;
+    }
+    Envelope* const first = cell.queue;
+    Envelope* behind = cell.queue = cell.body->near_end != nullptr ? cell.body->near_end : first;
+    absorb(cell);
+    cell.queue = first;
+    Envelope* ahead = further_on(behind);
+    // The last ones learn what has come behind them.
+    for (Envelope const* const last = ahead; ahead->next != nullptr; ahead = ahead->next) {
+        behind->ahead = ahead;
+        if (behind == last && cell.body->near_end != nullptr) {
+            return;
+        }
+        behind = behind->next;
+    }
+    cell.body->near_end = behind;
 }
 
 bool refill(Cell& cell) noexcept
@@ -187,7 +244,7 @@ Envelope* take_envelope(Cell& cell) noexcept
     }
     Envelope* const envelope = cell.queue;
     cell.queue = envelope->next;
-    fetch_soon(cell.queue);
+    fetch_soon(envelope->ahead);
     count_consumed(cell, *envelope);
     if (Observer* const observer = this_thread().observer) [[unlikely]] {
         observer->takes(cell, *envelope);
@@ -211,7 +268,7 @@ inline Envelope* take_fetched(Cell& cell, Envelope* envelope) noexcept
     }
     cell.messages_left.store(static_cast<std::uint8_t>(left - 1), std::memory_order_relaxed);
     cell.queue = envelope->next;
-    fetch_soon(cell.queue);
+    fetch_soon(envelope->ahead);
     count_consumed(cell, *envelope);
     return envelope;
 }

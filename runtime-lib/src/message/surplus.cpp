@@ -69,7 +69,7 @@ Envelope* put_marker_in(Cell& cell, std::uintptr_t word) noexcept
         Envelope(surplus_marker);
     Surplus& surplus = *::new (marker->payload()) Surplus;
     marker->generation = cell.generation.load(std::memory_order_relaxed) - 1;
-    marker->below_next = nullptr;
+    marker->ahead = nullptr;
     do {
         if ((word & closed) != 0) {
             free_envelope(marker);

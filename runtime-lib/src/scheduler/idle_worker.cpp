@@ -142,7 +142,8 @@ Runnable* Scheduler::steal_on_trial(Worker& worker, Watch& state, StealTrial::Sa
                           std::any_of(workers_.begin(), workers_.end(), [&](Worker const* other) {
                               return other != &worker && other->trial.runs();
                           });
-    if (worker.trial.rests(now.nanoseconds) || StealTrial::is_too_early(now) || disturbs) {
+    bool const is_early = StealTrial::is_too_early(now) && !StealTrial::is_heavy(before, now);
+    if (worker.trial.rests(now.nanoseconds) || is_early || disturbs) {
         state.nap = longest_nap;
         return nullptr;
     }

@@ -1,5 +1,7 @@
 #include "seams/lock.hpp"
 
+#include "seams/threads.hpp"
+
 namespace janus::detail {
 
 void Lock::lock_slowly() noexcept
@@ -15,6 +17,15 @@ void Lock::lock_slowly() noexcept
     // 2 = held, with sleepers; whoever gets the lock this way keeps the 2, as others may sleep.
     while (state_.exchange(2, std::memory_order_acquire) != 0) {
         state_.wait(2, std::memory_order_relaxed);
+    }
+}
+
+void SpinLock::wait() const noexcept
+{
+    for (unsigned spins = 0; is_held_.load(std::memory_order_relaxed); ++spins) {
+        if (spins >= 200) {
+            give_way_to_threads();
+        }
     }
 }
 

@@ -6,6 +6,8 @@
 #include <janus/values/channel_error.hpp>
 #include <janus/values/panic.hpp>
 
+#include "scheduler/this_thread.hpp"
+
 namespace janus {
 
 void channel_closed(std::source_location where)
@@ -44,10 +46,10 @@ void ChannelQueue::unlink(ChannelOperation& operation) noexcept
 }
 
 // The first that waits and can still be completed; it is the caller's to complete.
-ChannelOperation* ChannelQueue::claim_partner(List& list, Selection const* own) noexcept
+ChannelOperation* ChannelQueue::claim_partner(List& list) noexcept
 {
     for (ChannelOperation* one = list.first; one != nullptr; one = one->next) {
-        if (one->selection != own && one->selection->claim(one->index)) {
+        if (one->selection->claim(one->index)) {
             return one;
         }
     }
@@ -63,43 +65,46 @@ void ChannelQueue::settle(ChannelOperation& operation) noexcept
     wake(cell);
 }
 
-bool ChannelQueue::attempt_locked(ChannelOperation& operation)
+bool ChannelQueue::attempt_locked(bool sends, void* slot)
 {
-    if (operation.sends) {
+    if (sends) {
         if (closed_) {
             return false;
         }
-        if (ChannelOperation* const receiver = claim_partner(receivers_, operation.selection)) {
-            hand_over(operation.slot, receiver->slot);
+        if (ChannelOperation* const receiver = claim_partner(receivers_)) {
+            hand_over(slot, receiver->slot);
             settle(*receiver);
             return true;
         }
-        if (buffered() < capacity_) {
-            push(operation.slot);
+        if (buffered_ < capacity_) {
+            push(slot);
+            ++buffered_;
             return true;
         }
         return false;
     }
-    if (buffered() > 0) {
-        pop(operation.slot);
-        if (ChannelOperation* const sender = claim_partner(senders_, operation.selection)) {
+    if (buffered_ > 0) {
+        pop(slot);
+        --buffered_;
+        if (ChannelOperation* const sender = claim_partner(senders_)) {
             push(sender->slot);
+            ++buffered_;
             settle(*sender);
         }
         return true;
     }
-    if (ChannelOperation* const sender = claim_partner(senders_, operation.selection)) {
-        hand_over(sender->slot, operation.slot);
+    if (ChannelOperation* const sender = claim_partner(senders_)) {
+        hand_over(sender->slot, slot);
         settle(*sender);
         return true;
     }
     return false;
 }
 
-bool ChannelQueue::attempt(ChannelOperation& operation)
+[[gnu::flatten]] bool ChannelQueue::attempt(ChannelOperation& operation)
 {
     LockGuard guard(lock_);
-    return attempt_locked(operation);
+    return attempt_locked(operation.sends, operation.slot);
 }
 
 void ChannelQueue::close_waiting(List& list) noexcept
@@ -136,7 +141,65 @@ bool ChannelQueue::is_closed() const noexcept
 std::int64_t ChannelQueue::length() const noexcept
 {
     LockGuard guard(lock_);
-    return buffered();
+    return buffered_;
+}
+
+OneOperation::Wait::Wait(std::shared_ptr<ChannelQueue> const& on, bool sends, void* slot,
+                         std::source_location at)
+    : Waiter{.ready = &is_ready, .cancellable = true, .waits_for = WaitsFor::others}, channel(on),
+      operation(*on, sends, slot), where(at)
+{}
+
+[[gnu::flatten]] void OneOperation::begin(std::shared_ptr<ChannelQueue> const& channel, bool sends,
+                                          void* slot, std::source_location where)
+{
+    Cell& cell = this_thread().cell != nullptr ? *this_thread().cell : current_cell();
+    bool const goes_on = may_go_on(cell);
+    if (!goes_on && must_cancel(cell)) {
+        wait_.emplace(channel, sends, slot, where);
+        return;
+    }
+    ChannelQueue& queue = *channel;
+    LockGuard const guard(queue.lock_);
+    bool const is_done = queue.attempt_locked(sends, slot);
+    if (is_done && goes_on) {
+        return;
+    }
+    Selection& selection = wait_.emplace(channel, sends, slot, where).selection;
+    if (is_done || queue.closed_) {
+        selection.decide(is_done ? 0 : Selection::all_closed);
+        return;
+    }
+    selection.cell_ = &cell;
+    selection.closed_ends_ = selection.enlisted_ = true;
+    selection.open_.store(1, std::memory_order_relaxed);
+    wait_->operation.selection = &selection;
+    queue.link(wait_->operation);
+}
+
+bool OneOperation::is_ready(Waiter const& waiter) noexcept
+{
+    return static_cast<Wait const&>(waiter).selection.is_settled();
+}
+
+int OneOperation::end_wait() noexcept
+{
+    // Who settles an operation has taken it out of its queue.
+    Selection& selection = wait_->selection;
+    int const outcome = selection.is_settled() ? selection.outcome()
+                                               : selection.withdraw(std::array{&wait_->operation});
+    wait_.reset();
+    return outcome;
+}
+
+bool OneOperation::finish_wait()
+{
+    std::source_location const where = wait_->where;
+    int const outcome = end_wait();
+    if (outcome == Selection::undecided) {
+        throw Cancelled(where);
+    }
+    return outcome >= 0;
 }
 
 } // namespace detail

@@ -1,5 +1,4 @@
-#include <algorithm>
-#include <vector>
+#include <functional>
 
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/detail/task/channel_queue.hpp>
@@ -17,59 +16,48 @@ namespace {
 // Locks every queue once, in the order of their addresses: two selections cannot block each other.
 class AllLocked {
 public:
-    template <class LockOf> AllLocked(std::span<ChannelOperation* const> operations, LockOf lock_of)
+    using LockOf = SpinLock& (*)(ChannelQueue&);
+
+    AllLocked(std::span<ChannelOperation* const> operations, LockOf lock_of)
+        : operations_(operations), lock_of_(lock_of)
     {
-        if (operations.size() == 1) {
-            one_ = lock_of(*operations[0]->queue);
-            one_->lock();
-            return;
-        }
-        for (ChannelOperation const* operation : operations) {
-            locks_.push_back(lock_of(*operation->queue));
-        }
-        std::sort(locks_.begin(), locks_.end());
-        locks_.erase(std::unique(locks_.begin(), locks_.end()), locks_.end());
-        for (Lock* const lock : locks_) {
-            lock->lock();
+        for (ChannelQueue* queue = after(nullptr); queue != nullptr; queue = after(queue)) {
+            lock_of_(*queue).lock();
         }
     }
     AllLocked(AllLocked const&) = delete;
     AllLocked& operator=(AllLocked const&) = delete;
     ~AllLocked()
     {
-        if (one_ != nullptr) {
-            one_->unlock();
-        }
-        for (Lock* const lock : locks_) {
-            lock->unlock();
+        for (ChannelQueue* queue = after(nullptr); queue != nullptr; queue = after(queue)) {
+            lock_of_(*queue).unlock();
         }
     }
 
 private:
-    Lock* one_ = nullptr;
-    std::vector<Lock*> locks_;
+    // They are few, since each is written out in the program.
+    ChannelQueue* after(ChannelQueue const* last) const noexcept
+    {
+        ChannelQueue* next = nullptr;
+        for (ChannelOperation const* operation : operations_) {
+            if (std::less{}(last, operation->queue) &&
+                (next == nullptr || std::less{}(operation->queue, next))) {
+                next = operation->queue;
+            }
+        }
+        return next;
+    }
+
+    std::span<ChannelOperation* const> operations_;
+    LockOf lock_of_;
 };
 
 std::size_t any_of_them(Cell& cell, std::size_t count) noexcept
 {
-    return count < 2 ? 0 : static_cast<std::size_t>(cell.runtime->random().next() % count);
+    return count < 2 ? 0 : (cell.runtime->random().next() >> 32) * count >> 32;
 }
 
 } // namespace
-
-bool Selection::claim(int outcome) noexcept
-{
-    int expected = undecided;
-    return outcome_.compare_exchange_strong(expected, outcome, std::memory_order_acq_rel,
-                                            std::memory_order_relaxed);
-}
-
-void Selection::decide(int outcome) noexcept
-{
-    if (claim(outcome)) {
-        settled_.store(true, std::memory_order_release);
-    }
-}
 
 void Selection::begin(Cell& cell, std::span<ChannelOperation* const> operations, bool waits,
                       bool closed_ends)
@@ -79,14 +67,15 @@ void Selection::begin(Cell& cell, std::span<ChannelOperation* const> operations,
     }
     cell_ = &cell;
     closed_ends_ = closed_ends;
-    AllLocked const locked(operations, [](ChannelQueue& queue) { return &queue.lock_; });
+    AllLocked const locked(operations,
+                           [](ChannelQueue& queue) -> SpinLock& { return queue.lock_; });
     std::size_t const count = operations.size();
     std::size_t const first = any_of_them(cell, count);
     int open = 0;
     for (std::size_t i = 0; i < count; ++i) {
         ChannelOperation& operation = *operations[(first + i) % count];
         operation.selection = this;
-        if (operation.queue->attempt_locked(operation)) {
+        if (operation.queue->attempt_locked(operation.sends, operation.slot)) {
             decide(operation.index);
             return;
         }
@@ -99,7 +88,7 @@ void Selection::begin(Cell& cell, std::span<ChannelOperation* const> operations,
     if (!waits) {
         return;
     }
-    enlisted_ = true;
+    enlisted_ = is_contested_ = true;
     open_.store(open, std::memory_order_release);
     for (ChannelOperation* const operation : operations) {
         if (!operation->queue->closed_) {
@@ -108,27 +97,16 @@ void Selection::begin(Cell& cell, std::span<ChannelOperation* const> operations,
     }
 }
 
-int Selection::withdraw(std::span<ChannelOperation* const> operations) noexcept
+void Selection::unlink(std::span<ChannelOperation* const> operations) noexcept
 {
-    if (enlisted_) {
-        enlisted_ = false;
-        for (ChannelOperation* const operation : operations) {
-            LockGuard guard(operation->queue->lock_);
-            operation->queue->unlink(*operation);
-        }
+    enlisted_ = false;
+    for (ChannelOperation* const operation : operations) {
+        LockGuard guard(operation->queue->lock_);
+        operation->queue->unlink(*operation);
     }
-    return outcome_.load(std::memory_order_acquire);
 }
 
 } // namespace detail
-
-void Selecting::number_operations() noexcept
-{
-    int index = 0;
-    for (detail::ChannelOperation* const operation : operations_) {
-        operation->index = index++;
-    }
-}
 
 bool Selecting::await_ready()
 {
@@ -136,8 +114,17 @@ bool Selecting::await_ready()
     if (!detail::may_go_on(cell)) {
         return false;
     }
-    selection_.begin(cell, operations_, false, closed_ends());
+    // One lock at a time will do to find a case that is ready; to know that none is takes all.
+    std::size_t at = detail::any_of_them(cell, operations_.size());
+    for (std::size_t left = operations_.size(); left > 0; --left) {
+        if (operations_[at]->queue->attempt(*operations_[at])) {
+            selection_.decide(operations_[at]->index);
+            return true;
+        }
+        at = at + 1 == operations_.size() ? 0 : at + 1;
+    }
     if (has_default_) {
+        selection_.begin(cell, operations_, false, false);
         selection_.decide(none_ready);
     }
     return selection_.is_settled();

@@ -29,10 +29,6 @@ public:
 
     Cell& parent() const noexcept { return parent_; }
     bool is_nursery() const noexcept { return kind_ == Kind::nursery; }
-    bool is_cancelled() const noexcept override
-    {
-        return cancelled_.load(std::memory_order_acquire);
-    }
     void cancel() noexcept;
     bool is_closed() noexcept;
     // False: the task must wait for a place; it is woken when there is one.
@@ -56,7 +52,6 @@ private:
     Cell& parent_;
     Kind const kind_;
     std::int64_t const limit_;
-    std::atomic<bool> cancelled_{false};
     std::atomic<std::int64_t> pending_{0};
 
     Lock lock_;

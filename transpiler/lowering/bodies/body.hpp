@@ -7,6 +7,7 @@
 #include "lowering/cpp_unit.hpp"
 #include "lowering/module_context.hpp"
 #include "lowering/spelling/names.hpp"
+#include "lowering/values/computation.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/mentions.hpp"
 #include "lowering/values/number_facts.hpp"
@@ -340,7 +341,7 @@ private:
 
     // channel.cpp
     void for_channel(semantics::For& loop);
-    std::string select_operation(semantics::SelectCase& one);
+    std::string select_operation(semantics::SelectCase& one, bool may_be_moved);
     Stmts select_body(semantics::SelectCase& one, std::string const& operation,
                       Target const& target);
     void select(semantics::Expr& expression, Target const& target);
@@ -351,10 +352,30 @@ private:
     void for_(semantics::Stmt& statement);
     bool for_range(semantics::For& loop);
     void for_each(semantics::For& loop);
-    cpp::Expr iterated(semantics::For& loop);
+    cpp::Expr iterated(semantics::Expr& iterable, semantics::For& loop, bool is_viewed);
     std::string loop_variable(semantics::For& loop, std::string& type, Stmts& before);
-    Stmts loop_body(semantics::Stmt const& loop, semantics::Expr& body);
+    Stmts loop_body(semantics::Stmt& loop, semantics::Expr& body);
     void end_label(semantics::Stmt const& loop);
+
+    // tight_loop.cpp
+    struct TightLoop {
+        std::string strips; // empty: it is not cut into any
+        Stmts hoists;
+        std::vector<cpp::Expr> proofs; // none: it is not versioned
+        std::string in_bounds;
+        std::vector<std::string> captures; // none: it is not outlined
+    };
+    bool is_cut_into_strips(semantics::Stmt& loop) const;
+    /// Between the operand of a loop and its body; `add_loop` ends it.
+    TightLoop open_loop(semantics::Stmt& loop, std::optional<cpp::Expr> positions = {});
+    Stmts hoist(Computation const& round, bool also_to_read);
+    void prove_bounds(semantics::For& loop, Computation const& round, cpp::Expr const& positions,
+                      TightLoop& tight);
+    cpp::Expr hoisted_element(semantics::Index const& element, std::string access, cpp::Expr at);
+    void add_loop(cpp::Stmt made, TightLoop tight);
+
+    // pipeline.cpp
+    std::optional<cpp::Expr> pipeline(semantics::Call& last);
 
     ModuleContext& module_;
     LocalNames& names_;
@@ -384,6 +405,11 @@ private:
     int labels_ = 0;
     std::map<semantics::Stmt const*, Loop> loops_;
     std::vector<semantics::Stmt const*> loop_stack_;
+    struct Hoisted {
+        std::string list;
+        std::string in_bounds; // empty: not known before the loop
+    };
+    std::map<semantics::Index const*, Hoisted> hoisted_;
     std::vector<Region> regions_;
     std::string turn_; // the variable that counts rounds; empty if nothing here does
 };
@@ -396,6 +422,11 @@ cpp::Expr as_time(semantics::Expr const& given, cpp::Expr spelled,
 /// The type of a case's payload, with `typename` where C++ needs it.
 std::string case_type(ModuleContext const& module, semantics::TypeRef owner,
                       semantics::Case const& one);
+
+/// A round of the loop may end the turn.
+bool gives_way(semantics::Stmt const& loop);
+/// A list, or a range that `janus::indexed` takes.
+bool is_indexed(semantics::TypeRef type);
 
 /// A method of `Reply`.
 bool is_of_reply(semantics::Function const& function, std::string_view name);

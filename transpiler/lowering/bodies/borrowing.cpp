@@ -104,7 +104,7 @@ void Body::copy_aliased(Function const& function, std::span<Expr* const> argumen
         bool const far = root ? root->shared_cell || root->reference || state ||
                                     is_borrowed(function, arguments, root)
                               : is_mutable_place(argument);
-        if (far)
+        if (far && !is_pure(function))
             spelled[i] = cpp::call(module_.spell(argument.type), {std::move(spelled[i])});
     }
 }

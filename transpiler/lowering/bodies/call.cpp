@@ -180,6 +180,8 @@ cpp::Expr Body::call(Expr& expression)
 {
     auto& made = as<Call>(expression);
     Function& function = *made.function;
+    if (auto fused = pipeline(made))
+        return std::move(*fused);
     bool const runtime = function.kind == FunctionKind::builtin || !function.cpp_name.empty();
     if (runtime && function.kind != FunctionKind::closure)
         return call_builtin(expression);

@@ -30,19 +30,19 @@ void Body::for_channel(For& loop)
     add(std::move(made));
 }
 
-std::string Body::select_operation(SelectCase& one)
+std::string Body::select_operation(SelectCase& one, bool may_be_moved)
 {
-    std::vector<Operand> wanted{{one.channel, use_read}};
-    if (one.value)
-        wanted.push_back({one.value, use_give});
-    auto parts = operands(wanted, Order::left_to_right);
-    std::string const name = names_.make(one.value ? "sending" : "receiving");
+    cpp::Expr channel = value(*one.channel);
+    // A case does not keep its channel alive.
+    if (one.channel->kind != ExprKind::local || is_mutable_place(*one.channel) || may_be_moved)
+        channel = cpp::name(temporary("channel", one.channel->type, std::move(channel)));
     std::vector<cpp::Expr> content;
     if (one.value)
-        content.push_back(parts[1]);
+        content.push_back(value(*one.value, use_give));
+    std::string const name = names_.make(one.value ? "sending" : "receiving");
     add(cpp::declare(
         "auto", name,
-        cpp::method(parts[0], one.value ? "send_case" : "receive_case", std::move(content))));
+        cpp::method(channel, one.value ? "send_case" : "receive_case", std::move(content))));
     return name;
 }
 
@@ -78,7 +78,14 @@ void Body::select_inside(Select& made, Target const& target)
     std::vector<std::string> operations;
     std::vector<cpp::Expr> given{cpp::call("std::source_location::current", {})};
     for (SelectCase& one : made.cases) {
-        operations.push_back(select_operation(one));
+        auto const names_it = [&](Expr* part) {
+            return part && mentions_in(*part).uses(root_of(*one.channel));
+        };
+        bool may_be_moved = names_it(made.timeout);
+        for (SelectCase const& other : made.cases)
+            may_be_moved = may_be_moved || names_it(other.value) ||
+                           (other.channel->kind != ExprKind::local && names_it(other.channel));
+        operations.push_back(select_operation(one, may_be_moved));
         given.push_back(cpp::name(operations.back()));
     }
     cpp::Expr timeout;

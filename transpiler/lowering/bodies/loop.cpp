@@ -5,19 +5,50 @@
 #include "semantics/analyse/waits.hpp"
 #include "semantics/program/walk.hpp"
 
+#include <algorithm>
 #include <limits>
 
 namespace janus::lowering {
 
 using namespace semantics;
 
-namespace {
-
 bool gives_way(Stmt const& loop)
 {
     return loop.kind == StmtKind::for_     ? as<For>(loop).gives_way
            : loop.kind == StmtKind::while_ ? as<While>(loop).gives_way
                                            : false;
+}
+
+bool is_indexed(TypeRef type)
+{
+    bool const is_range =
+        type->kind == TypeKind::range ||
+        (type->kind == TypeKind::structure && type->structure->cpp_name == "janus::Range");
+    return is_list(type) ||
+           (is_range && is_integer(type->arguments[0]) && integer_bits(type->arguments[0]) <= 64);
+}
+
+namespace {
+
+/// The view that stands for this call in the head of a loop; empty if there is none. Its pairs hold
+/// references, so they must be taken apart at once.
+std::string view_for(Expr const& iterable, For const& loop)
+{
+    if (iterable.kind != ExprKind::call)
+        return {};
+    auto const& call = as<Call>(iterable);
+    auto const has_positions = [](Expr const* argument) { return is_indexed(argument->type); };
+    if (call.function->module || !call.function->owner ||
+        !std::all_of(call.arguments.begin(), call.arguments.end(), has_positions))
+        return {};
+    std::string_view const name = call.function->name;
+    if (name == "reversed")
+        return "janus::backwards";
+    if (&iterable != loop.iterable || loop.pattern->kind != PatternKind::tuple)
+        return {};
+    if (name == "zip" && effect_of(*call.arguments[1]) != Effect::any)
+        return "janus::zipped";
+    return name == "enumerate" ? "janus::enumerated" : "";
 }
 
 /// Whether a round of some loop may end the turn. Closures are functions of their own.
@@ -70,12 +101,12 @@ cpp::Stmt Body::give_way() const
     return cpp::expression(cpp::prefix("co_await ", cpp::name(turn_)));
 }
 
-std::vector<cpp::Stmt> Body::loop_body(Stmt const& loop, Expr& body)
+std::vector<cpp::Stmt> Body::loop_body(Stmt& loop, Expr& body)
 {
     loop_stack_.push_back(&loop);
     Stmts made = into_block(body, Target{});
     loop_stack_.pop_back();
-    if (gives_way(loop) && !turn_.empty())
+    if (gives_way(loop) && !turn_.empty() && !is_cut_into_strips(loop))
         made.insert(made.begin(), give_way());
     std::string const& next = loops_[&loop].next;
     if (next.empty())
@@ -100,6 +131,8 @@ void Body::while_(Stmt& statement)
     auto& made = as<While>(statement);
     cpp::Expr condition = cpp::name("true");
     bool plain = true;
+    TightLoop tight = open_loop(statement);
+    bool const in_strips = !tight.strips.empty();
     Stmts body = block_of([&] {
         Bindings bindings;
         if (made.pattern) {
@@ -110,7 +143,7 @@ void Body::while_(Stmt& statement)
         } else if (made.condition) {
             condition = value(*made.condition, use_read);
         }
-        plain = out_->empty() && bindings.locals.empty();
+        plain = out_->empty() && bindings.locals.empty() && !(in_strips && made.condition);
         if (!plain) {
             Stmts leave;
             leave.push_back(cpp::statement(cpp::StmtKind::break_));
@@ -123,8 +156,14 @@ void Body::while_(Stmt& statement)
     cpp::Stmt loop = cpp::statement(forever ? cpp::StmtKind::loop : cpp::StmtKind::while_);
     if (!forever)
         loop.value = std::move(condition);
+    if (in_strips) {
+        loop.kind = cpp::StmtKind::range_for;
+        loop.type = "[[maybe_unused]] auto const";
+        loop.name = names_.make_in_front("round");
+        loop.value = cpp::name("janus::endless");
+    }
     loop.body = std::move(body);
-    add(std::move(loop));
+    add_loop(std::move(loop), std::move(tight));
     end_label(statement);
 }
 
@@ -135,7 +174,8 @@ void Body::for_(Stmt& statement)
         for_channel(made);
         return end_label(statement);
     }
-    bool const counted = made.iterable->kind == ExprKind::range && for_range(made);
+    bool const counted =
+        made.iterable->kind == ExprKind::range && !is_cut_into_strips(made) && for_range(made);
     if (!counted)
         for_each(made);
     end_label(statement);
@@ -171,7 +211,9 @@ bool Body::for_range(For& loop)
         add(cpp::declare(type + " const", name, end));
         end = cpp::name(name);
     }
-    names_.open();
+    TightLoop tight = open_loop(
+        loop, cpp::call((range.exclusive ? "janus::range_until<" : "janus::range<") + type + ">",
+                        {bounds[0], end}));
     std::string const name = names_.take(local && !local->name.empty() ? local->name : "i");
     if (local)
         bind(local, cpp::name(name));
@@ -184,22 +226,32 @@ bool Body::for_range(For& loop)
         facts_.learn(*local, range);
     made.body = loop_body(loop, *loop.body);
     facts_.forget(mark);
-    names_.close();
-    add(std::move(made));
+    add_loop(std::move(made), std::move(tight));
     return true;
 }
 
 /// The operand of a range-for: a local that stays as it is, or a value of its own.
-cpp::Expr Body::iterated(For& loop)
+cpp::Expr Body::iterated(Expr& iterable, For& loop, bool is_viewed)
 {
-    Expr& iterable = *loop.iterable;
+    if (std::string const view = view_for(iterable, loop); !view.empty()) {
+        std::vector<cpp::Expr> parts;
+        for (Expr* part : as<Call>(iterable).arguments)
+            parts.push_back(iterated(*part, loop, true));
+        cpp::Expr made = cpp::call(view, std::move(parts));
+        if (is_viewed || !shape_.coroutine)
+            return made;
+        std::string const name = names_.make("items");
+        add(cpp::declare("auto const", name, std::move(made)));
+        return cpp::name(name);
+    }
     bool const place = root_of(iterable) != nullptr || iterable.kind == ExprKind::global;
     bool const changes = place && may_change(*loop.body, iterable);
     cpp::Expr made = value(iterable, {true, place && changes});
     bool const fresh = iterable.kind == ExprKind::call || iterable.kind == ExprKind::list ||
                        iterable.kind == ExprKind::range;
     bool const held = made.kind == cpp::ExprKind::name;
-    if (place ? !changes : (held || (fresh && !shape_.coroutine)))
+    bool const lasts = is_viewed ? iterable.kind == ExprKind::range : fresh && !shape_.coroutine;
+    if (place ? !changes : (held || lasts))
         return made;
     std::string const name = names_.make("items");
     add(declaration(module_.spell(iterable.type) + " const", name, std::move(made)));
@@ -255,17 +307,21 @@ std::string Body::loop_variable(For& loop, std::string& type, Stmts& before)
 
 void Body::for_each(For& loop)
 {
-    cpp::Expr items = iterated(loop);
+    cpp::Expr items = iterated(*loop.iterable, loop, is_cut_into_strips(loop));
     cpp::Stmt made = cpp::statement(cpp::StmtKind::range_for);
     Stmts before;
-    names_.open();
+    TightLoop tight = open_loop(loop);
     made.name = loop_variable(loop, made.type, before);
     made.value = std::move(items);
     made.body = std::move(before);
+    NumberFacts::Mark const mark = facts_.mark();
+    if (loop.iterable->kind == ExprKind::range && as<RangeValue>(*loop.iterable).exclusive &&
+        loop.pattern->kind == PatternKind::binding && !tight.strips.empty())
+        facts_.learn(*as<BindingPattern>(*loop.pattern).local, as<RangeValue>(*loop.iterable));
     for (cpp::Stmt& one : loop_body(loop, *loop.body))
         made.body.push_back(std::move(one));
-    names_.close();
-    add(std::move(made));
+    facts_.forget(mark);
+    add_loop(std::move(made), std::move(tight));
 }
 
 } // namespace janus::lowering

@@ -176,11 +176,6 @@ bool is_map(TypeRef type)
     return type->kind == TypeKind::structure && type->structure->cpp_name == "janus::HashMap";
 }
 
-bool is_list(TypeRef type)
-{
-    return type->kind == TypeKind::structure && type->structure->cpp_name == "janus::List";
-}
-
 } // namespace
 
 cpp::Expr Body::place(Expr& expression, Effect later)
@@ -198,12 +193,14 @@ cpp::Expr Body::place(Expr& expression, Effect later)
     }
     case ExprKind::index: {
         auto& made = as<Index>(expression);
-        cpp::Expr base = place(*made.base, later);
+        cpp::Expr base = hoisted_.contains(&made) ? cpp::Expr() : place(*made.base, later);
         cpp::Expr at = value(*made.index, use_pass);
         Effect const effect = effect_of(*made.index);
         if ((effect == Effect::any || order_matters(effect, later)) &&
             !(at.kind == cpp::ExprKind::name && temporaries_.contains(at.text)))
             at = cpp::name(temporary("at", made.index->type, std::move(at)));
+        if (hoisted_.contains(&made))
+            return hoisted_element(made, "own", std::move(at));
         if (holds_elements_ && is_map(made.base->type))
             return cpp::method(cpp::call("janus::BorrowedEntry", {std::move(base), std::move(at)}),
                                "value", {});

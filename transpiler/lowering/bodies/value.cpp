@@ -81,6 +81,8 @@ cpp::Expr Body::written(Expr& expression, Use use)
     }
     case ExprKind::index: {
         auto& made = as<Index>(expression);
+        if (hoisted_.contains(&made))
+            return hoisted_element(made, "at", value(*made.index, use_pass));
         auto parts =
             operands({{made.base, use_read}, {made.index, use_pass}}, Order::left_to_right);
         return element(made, parts[0], parts[1], !is_constant(*made.base));

@@ -1,5 +1,8 @@
 #include "lowering/values/effects.hpp"
 
+#include "lowering/module_context.hpp"
+#include "lowering/values/computation.hpp"
+#include "semantics/analyse/waits.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 
@@ -63,6 +66,8 @@ Effect of_call(Call& call)
 Effect of_intrinsic(IntrinsicCall& call)
 {
     switch (call.intrinsic) {
+    case Intrinsic::abs:
+        return std::max(Effect::panics, of_children(call));
     case Intrinsic::min:
     case Intrinsic::max:
     case Intrinsic::to_text:
@@ -198,16 +203,22 @@ public:
         // Code that runs elsewhere may reach state, globals and shared cells.
         found = found ||
                 (far_ && (slot->kind == ExprKind::call_value || slot->kind == ExprKind::intrinsic));
+        if (slot->kind == ExprKind::call_value) {
+            auto const& called = as<CallValue>(*slot);
+            for (std::size_t i = 0; i < called.arguments.size(); ++i)
+                if (borrows(called.callee->type, i))
+                    write(*called.arguments[i]);
+        }
+        found = found || (far_ && waits(*slot));
         if (!found)
             for_each_child(*slot, *this);
     }
 
     void visit(Stmt*& slot) override
     {
-        if (slot->kind == StmtKind::assign) {
-            Local const* target = root_of(*as<Assign>(*slot).target);
-            found = found || target == root_ || (!root_ && !target);
-        }
+        if (slot->kind == StmtKind::assign)
+            write(*as<Assign>(*slot).target);
+        found = found || (far_ && receives(*slot));
         if (!found)
             for_each_child(*slot, *this);
     }
@@ -215,9 +226,22 @@ public:
     bool found = false;
 
 private:
+    /// A reference may be another name for anything.
+    void write(Expr const& place)
+    {
+        Local const* target = changed_local(place);
+        bool const aliases = (target && target->reference) || (root_ && root_->reference);
+        bool const is_scalar = target && is_small(target->type) && !target->reference;
+        found = found || target == root_ || (aliases && !is_scalar);
+    }
+
     void call(Call& call)
     {
         Function const& function = *call.function;
+        for (std::size_t i = 0; i < call.arguments.size(); ++i)
+            if (borrows(function, i) || (i == 0 && function.mutates_self))
+                write(*call.arguments[i]);
+        found = found || (root_ && root_->reference && function.body && !is_pure(function));
         bool const own =
             function.kind == FunctionKind::builtin || function.kind == FunctionKind::extern_;
         bool const on_root = !call.arguments.empty() && root_of(*call.arguments[0]) == root_;

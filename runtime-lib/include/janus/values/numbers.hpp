@@ -19,7 +19,11 @@ template <Number T> constexpr T abs(T x, detail::Place where = detail::Place::cu
     if constexpr (std::floating_point<T>) {
         return x < 0 ? -x : x == 0 ? T{} : x;
     } else {
-        return x < 0 ? negate(x, where) : x;
+        // Apart from the sign, which a branch would guess badly.
+        if (detail::is_signed<T> && x == min_of<T>) [[unlikely]] {
+            detail::panic_overflow("-", where);
+        }
+        return x < 0 ? static_cast<T>(-x) : x;
     }
 }
 

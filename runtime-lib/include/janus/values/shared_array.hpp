@@ -17,6 +17,10 @@
 
 namespace janus::detail {
 
+// Not std::size_t, which may be the same memory as any `i64`: after each write of one, compilers
+// would read the lengths again.
+using Length = unsigned long long;
+
 struct ArrayHeader {
     // Set in `count` while there is a journal. The array then looks shared, so each change takes
     // the slow way, and other arrays pay nothing for journals.
@@ -30,7 +34,8 @@ struct ArrayHeader {
     // True for the last one.
     bool release() noexcept
     {
-        return (count.fetch_sub(1, std::memory_order_acq_rel) & ~journaled) == 1;
+        return count.load(std::memory_order_acquire) == 1 ||
+               (count.fetch_sub(1, std::memory_order_acq_rel) & ~journaled) == 1;
     }
     // A copy if the array is shared.
     Journal take_journal();
@@ -82,6 +87,8 @@ public:
     T* data() const noexcept { return data_; }
     std::size_t size() const noexcept { return size_; }
     std::size_t capacity() const noexcept { return capacity_; }
+
+    bool is_own() const noexcept { return !must_move(0); }
 
     // Nobody else sees the elements afterwards, and `room` of them fit. All may be changed.
     void own(std::size_t room)
@@ -236,8 +243,8 @@ private:
     }
 
     T* data_ = nullptr;
-    std::size_t size_ = 0;
-    std::size_t capacity_ = 0;
+    Length size_ = 0;
+    Length capacity_ = 0;
 };
 
 // Keeps the elements of an array alive and writable in place. For one thread.

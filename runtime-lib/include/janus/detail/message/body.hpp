@@ -12,6 +12,8 @@
 
 namespace janus::detail {
 
+struct Envelope;
+
 class Body : public Pooled {
 public:
     virtual ~Body() = default;
@@ -29,6 +31,8 @@ public:
     virtual void end_interleaved() noexcept {}
     // Handles signals itself instead of running a coroutine (supervisors).
     virtual bool handles_signals() const noexcept { return false; }
+
+    Envelope* near_end = nullptr; // of a long queue, see `absorb_early`; the cell has no room
 };
 
 } // namespace janus::detail

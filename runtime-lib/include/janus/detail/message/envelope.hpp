@@ -48,9 +48,9 @@ struct Envelope {
     Level level; // of `inbox` up to this one; atomic, see `inbox_level`
     std::uint32_t generation;
     std::uint32_t weight = 0;
-    // The envelope below `next` when this one was sent, perhaps gone by now. It is only fetched
-    // ahead: who takes a long inbox apart would wait for one envelope after the other.
-    Envelope* below_next;
+    // An envelope further on than `next`, perhaps gone by now. It is only prefetched: who walks a
+    // long queue would wait for one after the other (Luk and Mowry's jump pointers, 1996).
+    Envelope* ahead;
 
     explicit Envelope(PayloadOperations const& payload) : operations(&payload) {}
 

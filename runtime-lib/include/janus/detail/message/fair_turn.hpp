@@ -16,7 +16,7 @@ namespace janus {
 namespace detail {
 
 // False if that was the last round of the turn.
-inline bool spend_round(Cell& cell) noexcept
+[[gnu::always_inline]] inline bool spend_round(Cell& cell) noexcept
 {
     std::uint16_t const left = cell.rounds_left.load(std::memory_order_relaxed);
     if (left <= 1) [[unlikely]] {
@@ -45,14 +45,13 @@ public:
     FairTurn(FairTurn const&) = delete;
     FairTurn& operator=(FairTurn const&) = delete;
 
-    bool await_ready() const noexcept { return detail::spend_round(cell_); }
+    [[gnu::always_inline]] bool await_ready() const noexcept { return detail::spend_round(cell_); }
     void await_suspend(std::coroutine_handle<> caller) noexcept
     {
         detail::suspend(cell_, caller, *this);
     }
     void await_resume() const noexcept {}
 
-protected:
     detail::Cell& cell() const noexcept { return cell_; }
 
 private:

@@ -31,15 +31,34 @@ private:
     std::atomic<std::uint32_t> state_{0};
 };
 
-class LockGuard {
+// For some dozen instructions: one atomic step, and a waiter yields its processor.
+class SpinLock {
 public:
-    explicit LockGuard(Lock& lock) noexcept : lock_(lock) { lock_.lock(); }
+    void lock() noexcept
+    {
+        while (is_held_.exchange(true, std::memory_order_acquire))
+            [[unlikely]]
+            {
+                wait();
+            }
+    }
+    void unlock() noexcept { is_held_.store(false, std::memory_order_release); }
+
+private:
+    void wait() const noexcept;
+
+    std::atomic<bool> is_held_{false};
+};
+
+template <class L> class LockGuard {
+public:
+    explicit LockGuard(L& lock) noexcept : lock_(lock) { lock_.lock(); }
     ~LockGuard() { lock_.unlock(); }
     LockGuard(LockGuard const&) = delete;
     LockGuard& operator=(LockGuard const&) = delete;
 
 private:
-    Lock& lock_;
+    L& lock_;
 };
 
 } // namespace janus::detail

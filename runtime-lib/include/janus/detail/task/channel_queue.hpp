@@ -52,15 +52,38 @@ public:
     void begin(Cell& cell, std::span<ChannelOperation* const> operations, bool waits,
                bool closed_ends);
     // After this nobody else touches the selection; says how it was decided.
-    int withdraw(std::span<ChannelOperation* const> operations) noexcept;
+    int withdraw(std::span<ChannelOperation* const> operations) noexcept
+    {
+        if (enlisted_) {
+            unlink(operations);
+        }
+        return outcome();
+    }
     bool is_settled() const noexcept { return settled_.load(std::memory_order_acquire); }
+    int outcome() const noexcept { return outcome_.load(std::memory_order_acquire); }
     // The owner decides, unless somebody has.
-    void decide(int outcome) noexcept;
+    void decide(int outcome) noexcept
+    {
+        if (!is_settled() && claim(outcome)) {
+            settled_.store(true, std::memory_order_release);
+        }
+    }
 
 private:
     friend class ChannelQueue;
+    friend class OneOperation;
 
-    bool claim(int outcome) noexcept;
+    void unlink(std::span<ChannelOperation* const> operations) noexcept;
+    bool claim(int outcome) noexcept
+    {
+        if (!is_contested_) {
+            outcome_.store(outcome, std::memory_order_relaxed);
+            return true;
+        }
+        int expected = undecided;
+        return outcome_.compare_exchange_strong(expected, outcome, std::memory_order_acq_rel,
+                                                std::memory_order_relaxed);
+    }
 
     std::atomic<int> outcome_{undecided};
     std::atomic<bool> settled_{false};
@@ -68,6 +91,7 @@ private:
     Cell* cell_ = nullptr;
     bool closed_ends_ = false;
     bool enlisted_ = false;
+    bool is_contested_ = false; // not all who may claim it hold the same lock
 };
 
 class ChannelQueue {
@@ -89,9 +113,9 @@ protected:
     virtual void push(void* from) = 0;
     virtual void pop(void* into) = 0;
     virtual void hand_over(void* from, void* into) = 0;
-    virtual std::int64_t buffered() const noexcept = 0;
 
 private:
+    friend class OneOperation;
     friend class Selection;
 
     struct List {
@@ -99,15 +123,16 @@ private:
         ChannelOperation* last = nullptr;
     };
 
-    bool attempt_locked(ChannelOperation& operation);
-    ChannelOperation* claim_partner(List& list, Selection const* own) noexcept;
+    bool attempt_locked(bool sends, void* slot);
+    ChannelOperation* claim_partner(List& list) noexcept;
     void settle(ChannelOperation& operation) noexcept;
     void link(ChannelOperation& operation) noexcept;
     void unlink(ChannelOperation& operation) noexcept;
     void close_waiting(List& list) noexcept;
 
-    mutable Lock lock_;
+    mutable SpinLock lock_;
     std::int64_t const capacity_;
+    std::int64_t buffered_ = 0;
     bool closed_ = false;
     List senders_;
     List receivers_;

@@ -1,0 +1,12 @@
+# A project of its own, so that ../classic.sh can build it with an older Janus as well.
+cmake_minimum_required(VERSION 3.25)
+project(Classic CXX)
+find_package(Janus REQUIRED)
+
+file(GLOB sources *.jan)
+foreach(source IN LISTS sources)
+  cmake_path(GET source STEM name)
+  add_executable(${name})
+  target_include_directories(${name} PRIVATE .)
+  janus_add_sources(${name} SOURCES "${source}")
+endforeach()

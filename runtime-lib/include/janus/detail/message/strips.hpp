@@ -1,0 +1,86 @@
+#pragma once
+// Strips: a loop of brief rounds, cut into pieces that fit into what is left of the turn (strip
+// mining). The inner loop is a plain one, and its rounds are counted once, afterwards. The turn
+// ends in the same round as if each had awaited it:
+//
+//     for (Strips strips{turn, items}; strips.remain();) {
+//         co_await turn;
+//         for (auto item : strips.next()) { … }
+//     }
+
+#include <janus/detail/message/fair_turn.hpp>
+#include <janus/values/indexed.hpp>
+
+namespace janus {
+
+// Runs a loop apart from its coroutine, all of whose variables g++ keeps in memory.
+template <class Loop> [[gnu::noinline, gnu::flatten]] void outlined(Loop loop)
+{
+    loop();
+}
+
+// The rounds of a `while`.
+inline constexpr Range<std::uint64_t> endless = range(std::uint64_t{1}, ~std::uint64_t{0});
+
+template <class View> class Strips {
+    using Length = detail::Length;
+
+public:
+    template <class Items>
+    Strips(FairTurn const& turn, Items const& items)
+        : rounds_left_(turn.cell().rounds_left), items_(indexed(items))
+    {}
+
+    class Strip {
+    public:
+        explicit Strip(Strips& whole) : whole_(whole), items_(whole.items_), at_(whole.done_)
+        {
+            Length const allowed = whole.rounds_left_.load(std::memory_order_relaxed);
+            if (items_.length - at_ > allowed) {
+                items_.length = at_ + (allowed == 0 ? 1 : allowed);
+            }
+        }
+        Strip(Strip const&) = delete;
+        Strip& operator=(Strip const&) = delete;
+        [[gnu::always_inline]] ~Strip()
+        {
+            bool const was_left = at_ != items_.length;
+            // The first round has awaited the turn.
+            Length const spent = at_ - whole_.done_ - (was_left ? 0 : 1);
+            Length const left = whole_.rounds_left_.load(std::memory_order_relaxed);
+            whole_.rounds_left_.store(static_cast<std::uint16_t>(left > spent ? left - spent : 0),
+                                      std::memory_order_relaxed);
+            whole_.done_ = was_left ? whole_.items_.length : at_;
+        }
+
+        struct Iterator {
+            Strip& strip;
+
+            decltype(auto) operator*() const { return strip.items_.nth(strip.at_); }
+            void operator++() { ++strip.at_; }
+            bool operator==(Length end) const { return strip.at_ == end; }
+        };
+        Iterator begin() { return {*this}; }
+        Length end() const { return items_.length; }
+
+    private:
+        Strips& whole_;
+        View items_;
+        Length at_;
+    };
+
+    View items() const { return items_; }
+    bool remain() const { return done_ != items_.length; }
+    // Leaving it early ends the whole loop.
+    Strip next() { return Strip(*this); }
+
+private:
+    std::atomic<std::uint16_t>& rounds_left_;
+    View items_;
+    Length done_ = 0;
+};
+
+template <class Items>
+Strips(FairTurn const&, Items const& items) -> Strips<decltype(indexed(items))>;
+
+} // namespace janus

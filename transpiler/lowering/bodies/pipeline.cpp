@@ -1,0 +1,71 @@
+// `xs.map(f).filter(g).sum()` as one loop, where nobody can tell in which order `f` and `g` run.
+#include "lowering/bodies/body.hpp"
+
+#include <algorithm>
+
+namespace janus::lowering {
+
+using namespace semantics;
+
+namespace {
+
+bool is_pure_function(Expr const& given)
+{
+    if (given.kind == ExprKind::closure)
+        return is_pure(*as<Closure>(given).function);
+    return given.kind == ExprKind::function_reference && is_pure(*as<FunctionRef>(given).function);
+}
+
+/// Its name in C++, if it is a method of the library that does not wait.
+std::string_view method_of(Call const& call)
+{
+    Function const& function = *call.function;
+    if (function.module || !function.owner || function.is_static || function.suspends)
+        return {};
+    return function.cpp_name.empty() ? function.name : function.cpp_name;
+}
+
+bool is_step(Expr const& node)
+{
+    std::string_view const name = node.kind == ExprKind::call ? method_of(as<Call>(node)) : "";
+    return (name == "map" || name == "filter") && is_pure_function(*as<Call>(node).arguments[1]);
+}
+
+/// Only those that take all elements: else a panic might be left out.
+bool is_end(Call const& call)
+{
+    std::string_view const name = method_of(call);
+    if (name == "fold")
+        return effect_of(*call.arguments[1]) == Effect::none && is_small(call.arguments[1]->type) &&
+               is_pure_function(*call.arguments[2]);
+    return name == "sum" || name == "len" || name == "count" || name == "to_list";
+}
+
+} // namespace
+
+std::optional<cpp::Expr> Body::pipeline(Call& last)
+{
+    if (!is_end(last))
+        return std::nullopt;
+    std::vector<Call*> calls{&last};
+    while (is_step(*calls.back()->arguments[0]))
+        calls.push_back(&as<Call>(*calls.back()->arguments[0]));
+    Expr* source = calls.back()->arguments[0];
+    if (source->kind == ExprKind::call &&
+        as<Call>(*source).function->cpp_name == "janus::iter_from")
+        source = as<Call>(*source).arguments[0];
+    if (source == last.arguments[0] || !is_indexed(source->type))
+        return std::nullopt;
+    take_wanted(); // not by a wait in the source
+    cpp::Expr made = cpp::call("janus::fused", {value(*source)});
+    std::reverse(calls.begin(), calls.end());
+    for (Call* call : calls) {
+        std::vector<cpp::Expr> arguments;
+        for (Expr* argument : call->arguments.subspan(1))
+            arguments.push_back(value(*argument));
+        made = cpp::method(std::move(made), std::string(method_of(*call)), std::move(arguments));
+    }
+    return made;
+}
+
+} // namespace janus::lowering
