@@ -2,6 +2,8 @@
 #define JANUS_GENERATED
 #include <language.jan.hpp>
 #include <janus/detail/wire/wire_message.hpp>
+#include <janus/values/hoisted.hpp>
+#include <janus/values/indexed.hpp>
 
 namespace language {
 
@@ -191,8 +193,14 @@ std::int64_t grid()
         janus::List<janus::List<std::int64_t>>::repeated(
             janus::List<std::int64_t>::repeated(0, 3), 3);
     for (std::int64_t i = 0; i < 3; ++i) {
-        for (std::int64_t j = 0; j < 3; ++j) {
-            cells[i][j] = janus::multiply(i, j);
+        {
+            janus::Hoisted cells_i{cells, i};
+            bool const proved = cells_i.has_all(janus::range_until<std::int64_t>(0, 3));
+            janus::versioned(proved, [&](bool in_bounds) {
+                for (std::int64_t j = 0; j < 3; ++j) {
+                    cells_i.own(j, in_bounds) = janus::multiply(i, j);
+                }
+            });
         }
     }
     std::int64_t sum = 0;
@@ -317,9 +325,9 @@ janus::Task<> main_()
     for (auto const& [k, v] : pairs) {
         janus::println(k, v);
     }
-    janus::List<std::tuple<std::int64_t, janus::String>> const items =
-        janus::List<janus::String>{"p", "q"}.enumerate();
-    for (auto const& [i, x] : items) {
+    janus::List<janus::String> const items{"p", "q"};
+    auto const items_2 = janus::enumerated(items);
+    for (auto const& [i, x] : items_2) {
         janus::println(i, x);
     }
     janus::List<std::int64_t> z =

@@ -175,6 +175,7 @@ template <> struct janus::actor_traits<shop::Shop> {
     using message = shop::StockMsg;
     static constexpr std::string_view name = "shop.Shop";
     static constexpr bool grain = true;
+    static constexpr bool hibernates = true;
     using key = std::tuple<janus::String, std::int64_t>;
     static constexpr std::uint32_t revision = 1;
     static constexpr std::array<std::string_view, 1> requires_capabilities{"storage_nvme"};

@@ -195,6 +195,7 @@ template <> struct janus::type_info<values::WideError> {
 
 template <> struct janus::type_info<values::Point> {
     static constexpr std::string_view name = "values.Point";
+    static constexpr std::string_view defaults[]{"y"};
 };
 
 template <class A, class B> struct janus::type_info<values::Pair<A, B>> {

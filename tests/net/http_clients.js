@@ -40,6 +40,22 @@ tests({
     await assert.rejects(fetch(`${url}/count?cut`).then((answer) => answer.text()));
     assert.equal((await fetch(`${url}/size`, { method: "POST", body: Buffer.alloc(20000000) })).status, 413);
   },
+  async "a stream ends with its client, and a client sees when a stream was cut"() {
+    const socket = net.connect(site.ports[0], "127.0.0.1");
+    await new Promise((sent) => socket.write(`GET /endless HTTP/1.1\r\n\r\n${"x".repeat(250000)}`, sent));
+    await once(socket, "data");
+    socket.destroy();
+    await site.says("the stream has ended");
+    assert.equal(await run(`curl -s -0 -o /dev/null ${url}/count?cut || printf cut`), "cut");
+  },
+  async "a form has only so many fields, and they are text"() {
+    assert.equal(await run(`curl -s -d 'a=%ff%${"&".repeat(10000)}b=1' ${url}/form`), '{"a":"\ufffd%"}');
+    assert.equal(await run(`curl -s -F 'a;b=1' ${url}/form`), '{"a;b":"1"}');
+  },
+  async "an empty line is no request"() {
+    const answer = await rest(net.connect(site.ports[0], "127.0.0.1").end("GET /size HTTP/1.1\r\n\r\n\r\n"));
+    assert.deepEqual(String(answer).match(/HTTP.1.1 \d+/g), ["HTTP/1.1 200"]);
+  },
   async "a body without a length is named in the log"() {
     const request = http.request(`${url}/size`, { method: "DELETE", agent: new http.Agent({ keepAlive: true }) });
     request.on("error", () => {}).write("{}\r\n\r\n");
@@ -57,10 +73,15 @@ tests({
     assert.match(await run(`wrk -t1 -c20 -d1 --timeout 60 ${url}/size`), /read\nRequests.sec/);
   },
   async "at the limit of file handles the idle make room"() {
+    // UBSan needs a handle to check a virtual call.
+    if (await run("grep -l __ubsan_handle $(command -v net_site) || true")) return site.end();
     const idle = Array.from({ length: 400 }, () => net.connect(site.ports[0], "127.0.0.1").on("error", () => {}));
     await once(idle.at(-1), "connect");
-    idle.forEach((socket, i) => i % 2 || socket.write("GET /"));
+    idle.forEach((socket, i) => i % 3 && socket.write(i % 3 == 1 ? "GET /" : "POST / HTTP/1.1\r\nContent-Length: 1\r\n\r\n"));
     assert.equal(await status(`-m 25 ${url}/size`), "200");
+    const others = Array.from({ length: 60 }, () => net.connect(site.ports[1], "127.0.0.1"));
+    await Promise.all(others.map((socket) => (socket.write("hi\n"), once(socket, "data"))));
+    idle.push(...others);
     await site.says("ulimit -n");
     idle.forEach((socket) => socket.destroy());
     await site.end();

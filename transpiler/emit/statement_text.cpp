@@ -193,7 +193,12 @@ private:
     void add_count(Stmt const& statement)
     {
         Stmt const& first = statement.first.front();
-        add_texts("for (", first.type, " ", first.name, " = ", expression_text(first.value), "; ");
+        add_texts("for (", first.type, " ", first.name, " = ", expression_text(first.value), ";");
+        if (first.type == "auto") { // no number, and too long for one line
+            print_layout();
+            add_texts("    ");
+        }
+        add_texts(" ");
         std::string tail = ";";
         for (std::size_t i = 0; i < statement.step.size(); ++i)
             tail += (i == 0 ? " " : ", ") + expression_text(statement.step[i]);

@@ -5,6 +5,9 @@
 
 #include <janus/encoding.hpp>
 
+#include "encoding/form_fields.hpp"
+#include "values/utf8.hpp"
+
 namespace janus {
 
 namespace {
@@ -22,7 +25,9 @@ Result<urls::url, DecodeError> read_url(std::string_view text)
                                  : std::min(text.find_first_of("/?#", host + 2), text.size());
     std::string strict(text.substr(0, path));
     for (char const& one : text.substr(path)) {
-        strict += kept(one) ? std::string(1, one) : url_encode(std::string_view(&one, 1)).to_std();
+        strict += kept(static_cast<unsigned char>(one))
+                      ? std::string(1, one)
+                      : url_encode(std::string_view(&one, 1)).to_std();
     }
     auto const parsed = urls::parse_uri_reference(strict);
     if (!parsed) {
@@ -72,10 +77,11 @@ String url_decode(String const& text)
 {
     std::string decoded;
     for (std::string_view rest = text; !rest.empty();) {
-        Bytes const escaped =
-            rest[0] == '%' ? hex_decode(rest.substr(1, 2)).unwrap_or(Bytes()) : Bytes();
-        decoded += escaped.is_empty() ? rest[0] : escaped.view()[0];
-        rest.remove_prefix(escaped.is_empty() ? 1 : 3);
+        int const high =
+            rest.size() > 2 && rest[0] == '%' ? urls::grammar::hexdig_value(rest[1]) : -1;
+        int const low = high < 0 ? -1 : urls::grammar::hexdig_value(rest[2]);
+        decoded += low < 0 ? rest[0] : static_cast<char>(high * 16 + low);
+        rest.remove_prefix(low < 0 ? 1 : 3);
     }
     return decoded;
 }
@@ -92,11 +98,13 @@ String url_query(HashMap<String, String> const& fields)
 HashMap<String, String> url_parse_query(String const& text)
 {
     HashMap<String, String> fields;
-    for (String const& field : text.replace("+", " ").split("&")) {
-        if (std::int64_t const mark = field.index_of("=").unwrap_or(field.len());
-            !field.is_empty()) {
-            fields.set(url_decode(field.substring(0, mark)),
-                       url_decode(field.substring(std::min(mark + 1, field.len()))));
+    auto const decoded = [](std::string_view part) -> String {
+        return detail::as_utf8(url_decode(String(part).replace("+", " ")));
+    };
+    for (std::string_view const field : detail::first_fields(text, "&")) {
+        if (std::size_t const mark = field.find('='); !field.empty()) {
+            fields.set(decoded(field.substr(0, mark)),
+                       mark == field.npos ? String() : decoded(field.substr(mark + 1)));
         }
     }
     return fields;

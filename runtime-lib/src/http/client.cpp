@@ -24,7 +24,7 @@ struct WholeRequest {
             return false;
         }
         Url const from = url_parse(url).unwrap_or(Url());
-        url = url_join(url, *location).unwrap_or(String());
+        url = url_join(url, location->replace(" ", "%20")).unwrap_or(String());
         Url const to = url_parse(url).unwrap_or(Url());
         if ((status == 303 && method != "HEAD") || (status < 303 && method == "POST")) {
             method = "GET";

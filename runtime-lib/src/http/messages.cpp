@@ -3,6 +3,7 @@
 #include <janus/encoding.hpp>
 #include <janus/http.hpp>
 
+#include "encoding/form_fields.hpp"
 #include "http/message_writer.hpp"
 
 namespace janus {
@@ -12,13 +13,20 @@ namespace {
 // Of `a=1; b="2"`.
 Option<String> parameter_in(String const& list, String const& name)
 {
-    for (String const& part : list.split(";")) {
-        if (String const pair = part.trim(); pair.starts_with(name + "=")) {
-            String const value = pair.substring(name.len() + 1);
-            bool const is_quoted =
-                value.len() > 1 && value.starts_with("\"") && value.ends_with("\"");
-            return is_quoted ? value.substring(1, value.len() - 1) : value;
+    for (std::string_view rest = list; !rest.empty();) {
+        std::size_t const mark = std::min(rest.find_first_of("=;"), rest.size() - 1);
+        bool const has_value = rest[mark] == '=';
+        bool const is_wanted = has_value && String(rest.substr(0, mark)).trim() == name;
+        rest.remove_prefix(mark + 1);
+        std::size_t const quote =
+            has_value && rest.starts_with('"') ? rest.find('"', 1) : rest.npos;
+        std::size_t const end =
+            std::min(rest.find(';', quote == rest.npos ? 0 : quote), rest.size());
+        if (is_wanted) {
+            return quote == rest.npos ? String(rest.substr(0, end)).trim()
+                                      : String(rest.substr(1, quote - 1));
         }
+        rest.remove_prefix(has_value ? end : 0);
     }
     return none;
 }
@@ -33,7 +41,7 @@ Option<String> cookie_in(String const& list, String const& name)
 HashMap<String, String> parts_of(String const& body, String const& boundary)
 {
     HashMap<String, String> fields;
-    for (String const& part : (String("\r\n") + body).split(String("\r\n--") + boundary)) {
+    for (String const part : detail::first_fields(body, String("\r\n--") + boundary)) {
         if (Option<std::int64_t> const end = part.index_of("\r\n\r\n")) {
             if (auto const name =
                     parameter_in(part.substring(0, *end).replace("\r\n", ";"), "name")) {

@@ -15,6 +15,7 @@ namespace {
 
 // Long, for few clients repeat a request that meets the end of it.
 constexpr std::int64_t longest_idle = 300'000;
+constexpr std::int64_t stalled_after = 2'000;
 constexpr std::int64_t bodies_at_a_time = 8; // of the largest size
 
 [[gnu::noinline]] void append_date(std::string& out, Runtime& runtime)
@@ -61,6 +62,11 @@ public:
             if (connection_->unread().empty() &&
                 (connection_->fetch(), connection_->unread().empty())) {
                 co_return; // without a word: curl would take it for the answer to its next request
+            }
+            // Some clients send an empty line behind a body (RFC 9112, 2.2).
+            if (connection_->unread().find_first_not_of("\r\n") == std::string_view::npos) {
+                connection_->consume(connection_->unread().size());
+                continue;
             }
             auto exchanging = exchange();
             co_await exchanging;
@@ -160,11 +166,15 @@ private:
                 punctual = reader.body.size() + Connection::part;
                 deadline = deadline_in(server_.limits.timeout);
             }
+            if (reader.is_header_done()) {
+                connection_->idle_since = runtime_.coarse_milliseconds() + stalled_after;
+            }
             auto receiving = connection_->receive(deadline);
             if (bool const goes_on = co_await receiving; !goes_on) {
                 reader.read_end();
             }
         }
+        connection_->idle_since = no_deadline;
         keeps_alive_ = reader.keep_alive();
         reader.message.body = reader.body;
         reader.message.client = connection_->address();
@@ -173,7 +183,6 @@ private:
 
     void take_head(MessageReader<true> const& reader)
     {
-        connection_->idle_since = no_deadline;
         is_old_ = reader.version < 11;
         is_head_ = reader.message.method == "HEAD";
         has_no_length_ = !reader.chunked() && !reader.content_length();
@@ -192,11 +201,13 @@ private:
         }
     }
 
-    // False if that is more than all may hold together.
+    // False if that is more than all may hold together. A small one always has room.
     bool hold_body(std::int64_t size)
     {
         std::int64_t const more = size - std::exchange(held_, size);
-        return more == 0 || (server_.bodies += more) / bodies_at_a_time <= server_.limits.max_body;
+        return more == 0 ||
+               (server_.bodies += more) / bodies_at_a_time <= server_.limits.max_body ||
+               std::cmp_less_equal(size, Connection::part);
     }
 
     // With the body, if that is small. True if nothing is left to send.
@@ -274,6 +285,9 @@ private:
         }
         if (connection_ != nullptr && !writer->end()) {
             keeps_alive_ = false;
+            if (is_old_) { // where an orderly end says that the body is whole
+                connection_->stream().abort();
+            }
         }
     }
 

@@ -5,6 +5,8 @@
 #include <openssl/rand.h>
 #include <zlib.h>
 
+#include "values/utf8.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -109,6 +111,9 @@ public:
 
     void write(std::string& out, Outgoing const& message) const override
     {
+        if (message.is_text && !is_utf8(message.data)) { // every client would hang up
+            return write(out, {as_utf8(message.data)});
+        }
         unsigned const opcode = message.is_text ? text_frame : binary_frame;
         terms_.compresses&& message.data.size() >= 128
             ? append_frame(out, opcode | compressed_bit, deflated(message.data))

@@ -30,11 +30,20 @@ std::shared_ptr<Acceptor> Acceptor::open(std::int64_t port, String const& addres
         fail_with(NetError::AddressInUse{});
     }
     made->port_ = std::stoi(split_address(made->bound_).second);
+    network.add_acceptor(made);
     return made;
 }
 
 void Acceptor::accepted(std::unique_ptr<Stream> stream)
 {
+    if (stream == nullptr) { // all ports share the file handles
+        for (auto const& known : network_.acceptors()) {
+            if (auto const other = known.lock(); other && other.get() != this) {
+                LockGuard const guard(other->lock_);
+                other->close_idle();
+            }
+        }
+    }
     std::shared_ptr<Connection> made;
     {
         LockGuard const guard(lock_);

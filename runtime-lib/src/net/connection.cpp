@@ -83,7 +83,8 @@ Task<bool> Connection::receive(Deadline deadline)
 Task<> Connection::sent(std::int64_t patience)
 {
     set_reader(&current_cell());
-    auto const has_failed = [this] { return has_ended() && !failure_.empty(); };
+    // A write may find out what no read does: behind the end, or while reading is paused.
+    auto const has_failed = [this] { return !stream_->failure().empty(); };
     for (bool is_sent = false; !is_sent;) {
         std::size_t const before = stream_->unsent();
         WaitUntil leaving(deadline_in(patience),
@@ -94,8 +95,7 @@ Task<> Connection::sent(std::int64_t patience)
             fail_with(NetError::Timeout{});
         }
     }
-    // A write may have found out what no read can any more.
-    if (has_ended() && !stream_->failure().empty()) {
+    if (has_failed()) {
         fail_because(stream_->failure());
     }
 }

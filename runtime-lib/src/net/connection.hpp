@@ -37,7 +37,7 @@ public:
     // Until the network has taken what was written. Each `part` has so many milliseconds.
     Task<> sent(std::int64_t patience);
 
-    // Since when it has no request, so that closing it would lose nothing.
+    // Since when it has no request, or a stalled one: closing it would lose nothing.
     std::atomic<std::int64_t> idle_since{no_deadline};
 
 private:

@@ -142,6 +142,19 @@ Flusher* Network::next_flusher()
     return flushers_.empty() ? nullptr : flushers_[sockets_.size() % flushers_.size()];
 }
 
+void Network::add_acceptor(std::weak_ptr<Acceptor> acceptor)
+{
+    LockGuard const guard(lock_);
+    std::erase_if(acceptors_, [](auto const& one) { return one.expired(); });
+    acceptors_.push_back(std::move(acceptor));
+}
+
+std::vector<std::weak_ptr<Acceptor>> Network::acceptors()
+{
+    LockGuard const guard(lock_);
+    return acceptors_;
+}
+
 void Network::add_socket(Address cell)
 {
     LockGuard const guard(lock_);

@@ -10,6 +10,7 @@
 
 namespace janus::detail {
 
+class Acceptor;
 class Flusher;
 
 struct Destination {
@@ -35,6 +36,8 @@ public:
 
     // Null in a simulation.
     Flusher* next_flusher();
+    void add_acceptor(std::weak_ptr<Acceptor> acceptor);
+    std::vector<std::weak_ptr<Acceptor>> acceptors();
     void add_socket(Address cell);
     void remove_socket(Address cell);
     void close_sockets() override;
@@ -55,6 +58,7 @@ private:
     std::map<std::string, std::shared_ptr<Certificates>> certificates_;
     std::multimap<Destination, std::shared_ptr<Connection>> kept_;
     bool sweeps_ = false;
+    std::vector<std::weak_ptr<Acceptor>> acceptors_;
     std::vector<Flusher*> flushers_;
     std::map<std::uint32_t, Address> sockets_;
 };

@@ -41,10 +41,11 @@ public:
             text.append(record.data(), size);
         }
         int const outcome = SSL_get_error(ssl_.get(), 0);
-        if (outcome == SSL_ERROR_SSL) {
+        if (outcome == SSL_ERROR_SSL && !has_failed) {
             long const verdict = SSL_get_verify_result(ssl_.get());
             failure = "TLS: " +
                       (verdict == X509_V_OK ? tls_error() : X509_verify_cert_error_string(verdict));
+            has_failed = true;
             if (refused) {
                 refused(failure, verdict);
             }
@@ -57,7 +58,8 @@ public:
     std::unique_ptr<Stream> const plain;
     std::function<void(std::string, long)> refused;
     std::function<void()> all_sent;
-    std::string failure;
+    std::string failure; // once it
+    std::atomic<bool> has_failed{false};
     std::atomic<bool> is_established{false};
 
 private:
@@ -124,7 +126,7 @@ public:
     // Many clients leave without a close_notify, so that is none.
     std::string failure() override
     {
-        return session_->failure.empty() ? plain().failure() : session_->failure;
+        return session_->has_failed ? session_->failure : plain().failure();
     }
     std::string other_address() override { return plain().other_address(); }
 

@@ -1,5 +1,7 @@
 #include <values/utf8.hpp>
 
+#include <algorithm>
+
 #include <janus/bytes.hpp>
 #include <janus/list.hpp>
 #include <janus/string.hpp>
@@ -101,9 +103,27 @@ std::int64_t String::char_count() const noexcept
     return count;
 }
 
+std::string detail::as_utf8(std::string_view text)
+{
+    std::string made;
+    while (!text.empty()) {
+        Decoded const next = decode_utf8(text);
+        made += next.valid ? text.substr(0, next.size) : "\uFFFD";
+        text.remove_prefix(next.size);
+    }
+    return made;
+}
+
 bool String::is_valid_utf8() const noexcept
 {
-    for (std::string_view rest = view(); !rest.empty();) {
+    return detail::is_utf8(view());
+}
+
+bool detail::is_utf8(std::string_view text) noexcept
+{
+    auto const beyond_ascii =
+        std::ranges::find_if(text, [](char byte) { return (byte & 0x80) != 0; });
+    for (std::string_view rest(beyond_ascii, text.end()); !rest.empty();) {
         auto const next = detail::decode_utf8(rest);
         if (!next.valid) {
             return false;

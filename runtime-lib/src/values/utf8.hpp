@@ -3,6 +3,7 @@
 // what it is given; any thread may use it.
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 
 namespace janus::detail {
@@ -15,5 +16,9 @@ struct Decoded {
 
 // The first character of a text that is not empty.
 Decoded decode_utf8(std::string_view text) noexcept;
+
+bool is_utf8(std::string_view text) noexcept;
+// With U+FFFD for what is none.
+std::string as_utf8(std::string_view text);
 
 } // namespace janus::detail

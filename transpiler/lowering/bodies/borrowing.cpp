@@ -21,9 +21,16 @@ bool borrows_part(Function const& function, std::size_t at, Expr const& argument
 
 bool is_borrowed(Function const& function, std::span<Expr* const> arguments, Local const* root)
 {
-    for (std::size_t i = 0; i < arguments.size(); ++i)
-        if (borrows_part(function, i, *arguments[i], root))
+    for (std::size_t i = 0; i < arguments.size(); ++i) {
+        // Through a slice or a reference it may be any that can change.
+        Local const* const other = root_of(*arguments[i]);
+        bool const is_unknown = arguments[i]->type->kind == TypeKind::slice ||
+                                (other && other->reference && other->kind == LocalKind::variable &&
+                                 borrows_part(function, i, *arguments[i], other));
+        if (borrows_part(function, i, *arguments[i], root) ||
+            (is_unknown && other != root && root->mutable_))
             return true;
+    }
     return false;
 }
 

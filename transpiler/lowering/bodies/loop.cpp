@@ -46,7 +46,7 @@ std::string view_for(Expr const& iterable, For const& loop)
         return "janus::backwards";
     if (&iterable != loop.iterable || loop.pattern->kind != PatternKind::tuple)
         return {};
-    if (name == "zip" && effect_of(*call.arguments[1]) != Effect::any)
+    if (name == "zip" && effect_of(*loop.iterable) != Effect::any)
         return "janus::zipped";
     return name == "enumerate" ? "janus::enumerated" : "";
 }
@@ -164,6 +164,10 @@ void Body::while_(Stmt& statement)
     }
     loop.body = std::move(body);
     add_loop(std::move(loop), std::move(tight));
+    bool const is_endless = !made.condition || (made.condition->kind == ExprKind::boolean &&
+                                                as<Integer>(*made.condition).low != 0);
+    if (in_strips && is_endless && !breaks_out(*made.body))
+        add(cpp::expression(cpp::call("janus::reached_unreachable", {})));
     end_label(statement);
 }
 
@@ -245,7 +249,11 @@ cpp::Expr Body::iterated(Expr& iterable, For& loop, bool is_viewed)
         return cpp::name(name);
     }
     bool const place = root_of(iterable) != nullptr || iterable.kind == ExprKind::global;
-    bool const changes = place && may_change(*loop.body, iterable);
+    // The list that a view stands for would not see what is written through a slice or a `let`.
+    bool const is_snapshot =
+        &iterable != loop.iterable && (!root_of(iterable) || is_mutable_place(iterable));
+    bool const changes =
+        place && (may_change(*loop.body, iterable) || (is_snapshot && !round_of(loop)));
     cpp::Expr made = value(iterable, {true, place && changes});
     bool const fresh = iterable.kind == ExprKind::call || iterable.kind == ExprKind::list ||
                        iterable.kind == ExprKind::range;

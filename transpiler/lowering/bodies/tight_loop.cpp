@@ -80,8 +80,8 @@ Body::TightLoop Body::open_loop(Stmt& loop, std::optional<cpp::Expr> positions)
     // Without strips the head of the loop runs behind the hoists, and must leave the lists alone.
     Expr* const head = loop.kind == StmtKind::for_ ? as<For>(loop).iterable : nullptr;
     bool const head_is_harmless =
-        !head || !tight.strips.empty() || root_of(*head) ||
-        (head->kind == ExprKind::range && effect_of(*head) != Effect::any);
+        !head || !tight.strips.empty() ||
+        ((root_of(*head) || head->kind == ExprKind::range) && effect_of(*head) != Effect::any);
     if (head_is_harmless && !has_aliases(*round))
         tight.hoists = hoist(*round, !tight.strips.empty() && !round->leaves);
     if (head && head->kind == ExprKind::range && !tight.strips.empty())
@@ -168,6 +168,7 @@ cpp::Expr Body::hoisted_element(Index const& element, std::string access, cpp::E
 
 void Body::add_loop(cpp::Stmt made, TightLoop tight)
 {
+    std::string const proved = tight.proofs.empty() ? "" : names_.make_in_front("proved");
     names_.close();
     hoisted_.clear();
     if (tight.strips.empty() && tight.hoists.empty())
@@ -185,9 +186,10 @@ void Body::add_loop(cpp::Stmt made, TightLoop tight)
     }
     made.span = pending_.span;
     if (!tight.proofs.empty()) {
+        tight.hoists.push_back(cpp::declare("bool const", proved, all_of(std::move(tight.proofs))));
         cpp::Lambda loop{{"&"}, {{"bool", tight.in_bounds}}, {}, false, {std::move(made)}};
-        made = cpp::expression(cpp::call(
-            "janus::versioned", {all_of(std::move(tight.proofs)), cpp::lambda(std::move(loop))}));
+        made = cpp::expression(
+            cpp::call("janus::versioned", {cpp::name(proved), cpp::lambda(std::move(loop))}));
     }
     Stmts inside = std::move(tight.hoists);
     inside.push_back(std::move(made));

@@ -191,7 +191,8 @@ class Writes final : public Visitor {
 public:
     explicit Writes(Local const* root) : root_(root)
     {
-        far_ = !root || root->kind == LocalKind::state || root->shared_cell || root->self;
+        far_ = !root || root->kind == LocalKind::state || root->shared_cell || root->self ||
+               root->reference;
     }
 
     using Visitor::visit;
@@ -202,7 +203,8 @@ public:
             call(as<Call>(*slot));
         // Code that runs elsewhere may reach state, globals and shared cells.
         found = found ||
-                (far_ && (slot->kind == ExprKind::call_value || slot->kind == ExprKind::intrinsic));
+                (far_ && (slot->kind == ExprKind::call_value ||
+                          (slot->kind == ExprKind::intrinsic && effect_of(*slot) == Effect::any)));
         if (slot->kind == ExprKind::call_value) {
             auto const& called = as<CallValue>(*slot);
             for (std::size_t i = 0; i < called.arguments.size(); ++i)
@@ -241,11 +243,10 @@ private:
         for (std::size_t i = 0; i < call.arguments.size(); ++i)
             if (borrows(function, i) || (i == 0 && function.mutates_self))
                 write(*call.arguments[i]);
-        found = found || (root_ && root_->reference && function.body && !is_pure(function));
         bool const own =
             function.kind == FunctionKind::builtin || function.kind == FunctionKind::extern_;
         bool const on_root = !call.arguments.empty() && root_of(*call.arguments[0]) == root_;
-        found = found || (far_ && !own) || (on_root && (function.mutates_self || !own));
+        found = found || ((far_ || on_root) && !own && !is_pure(function));
         for (Expr const* argument : call.arguments) {
             bool const calls_back = argument->type && argument->type->kind == TypeKind::function;
             found = found || (far_ && calls_back && argument->kind != ExprKind::closure);

@@ -102,7 +102,12 @@ bool Places::check_assignable(Expr* target, Span span)
         base = base->kind == ExprKind::field ? as<FieldAccess>(*base).base : as<Index>(*base).base;
     if (base->kind == ExprKind::global) {
         Global const& global = *as<GlobalRef>(*base).global;
-        if (global.mutable_ || target != base)
+        // The `let` of a script is like that of a function; any other is shared by all threads.
+        bool const of_script =
+            std::ranges::any_of(environment_.script_values, [&](auto const& one) {
+                return std::ranges::count(one.second.globals, &global) != 0;
+            });
+        if (global.mutable_ || (target != base && of_script))
             return true;
         report(Diagnostic{Code::S0004, span,
                           "cannot assign to immutable binding `" + std::string(global.name) + "`"}

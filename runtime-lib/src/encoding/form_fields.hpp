@@ -1,0 +1,20 @@
+#pragma once
+// The fields of a form, which anybody may send: so only so many count. Pure.
+
+#include <string_view>
+#include <vector>
+
+namespace janus::detail {
+
+inline std::vector<std::string_view> first_fields(std::string_view text, std::string_view between)
+{
+    constexpr std::size_t most = 10'000;
+    std::vector<std::string_view> fields;
+    for (std::size_t at = 0; at < text.size() && fields.size() < most;) {
+        fields.push_back(text.substr(at, text.find(between, at) - at));
+        at += fields.back().size() + between.size();
+    }
+    return fields;
+}
+
+} // namespace janus::detail
