@@ -61,7 +61,8 @@ janus::Task<> Grid::on_Add(janus::List<std::int64_t> row)
             janus::outlined([&, i = i]() {
                 janus::Hoisted cells_i{cells, i};
                 janus::Hoisted row_elements{std::as_const(row)};
-                bool const proved = cells_i.has_all(strips.items()) && row_elements.has_all(strips.items());
+                bool const proved =
+                    cells_i.has_all(strips.items()) && row_elements.has_all(strips.items());
                 janus::versioned(proved, [&](bool in_bounds) {
                     for (std::int64_t const j : strips.next()) {
                         cells_i.own(j, in_bounds) =

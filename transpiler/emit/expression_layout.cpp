@@ -217,7 +217,7 @@ std::string head_text(Lambda const& lambda)
 
 void add_lambda(Layout& layout, Lambda const& lambda)
 {
-    Lines const body = body_lines(lambda.body);
+    Lines const body = body_lines(lambda.body, layout.column + 4);
     std::size_t const count = body.count();
     if (count == 0)
         return layout.text(head_text(lambda) + " {}");

@@ -81,6 +81,8 @@ public:
     /// The lines, each ended.
     [[nodiscard]] std::string lines(std::size_t indent) const;
 
+    std::size_t column = 4; // of its statement, for the bodies of lambdas
+
 private:
     friend class LayoutPrinter;
 

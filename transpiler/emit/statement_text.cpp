@@ -25,6 +25,7 @@ public:
             lines_.set_place(statement.span);
         source::Span const place = lines_.place();
         std::size_t const first = lines_.count();
+        layout_.column = indent_ + spaces();
         add_kind(statement);
         lines_.set_place(place);
         if (lines_.count() == first)
@@ -253,10 +254,10 @@ void add_statements(std::vector<Stmt> const& statements, std::size_t indent, Lin
         text.add(statement);
 }
 
-Lines body_lines(std::vector<Stmt> const& statements)
+Lines body_lines(std::vector<Stmt> const& statements, std::size_t indent)
 {
     Lines lines;
-    add_statements(statements, 8, lines);
+    add_statements(statements, indent, lines);
     return lines;
 }
 

@@ -16,7 +16,7 @@ void add_statements(std::vector<lowering::cpp::Stmt> const& statements, std::siz
                     Lines& lines);
 
 /// A body inside an expression: a lambda's.
-Lines body_lines(std::vector<lowering::cpp::Stmt> const& statements);
+Lines body_lines(std::vector<lowering::cpp::Stmt> const& statements, std::size_t indent = 8);
 /// The same as text; each line is ended.
 std::string body_text(std::vector<lowering::cpp::Stmt> const& statements);
 

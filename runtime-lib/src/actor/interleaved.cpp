@@ -12,6 +12,7 @@
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
 #include "message/inbox_level.hpp"
+#include "message/receiving.hpp"
 #include "message/signal.hpp"
 
 namespace janus::detail {
@@ -59,7 +60,7 @@ Turn begin_interleaved(Cell& cell, Envelope* envelope)
     count_taken(cell, level_of(*envelope));
     envelope->next = cell.queue;
     cell.queue = envelope;
-    cell.body->near_end = nullptr;
+    set_near_end(cell, nullptr);
     end_turn_soon(cell); // so that the run stops at its first receive
     try {
         cell.root = cell.body->run_interleaved().release();

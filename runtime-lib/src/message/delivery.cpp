@@ -58,6 +58,14 @@ Delivery when_full(ActorKind const& kind, Level level, Limit limit) noexcept
     return Delivery::delivered;
 }
 
+// An overfull inbox grows long while its actor pauses for others.
+void point_far_ahead(Cell const& cell, Envelope& envelope, Level level) noexcept
+{
+    thread_local constinit std::array<RecentEnvelopes, 64> sent{};
+    auto& recent = sent[reinterpret_cast<std::uintptr_t>(&cell) / sizeof(Cell) % sent.size()];
+    envelope.ahead = std::exchange(recent[messages_of(level) % recent.size()], &envelope);
+}
+
 Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
 {
     Delivery outcome = Delivery::delivered;
@@ -68,7 +76,7 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
             count_refused(cell, *envelope);
             return Delivery::dead;
         }
-        Level const level = level_with(cell, word, *envelope);
+        Level const level = level_with(word, *envelope);
         Level const total = level + cell.backlog.load(std::memory_order_relaxed);
         outcome = Delivery::delivered;
         if (kind.limits.are_exceeded_by(total)) {
@@ -86,6 +94,7 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
                 count_refused(cell, *envelope);
                 return outcome;
             }
+            point_far_ahead(cell, *envelope, level);
         }
         if (put_in(cell, envelope, word, level)) {
             break;
@@ -174,7 +183,7 @@ enum class Plainly : std::uint8_t { not_at_all, delivered, delivered_to_few, del
     MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
     count_in(cell, *envelope);
     std::uintptr_t word = cell.inbox.load(std::memory_order_acquire);
-    Level const level = level_with(cell, word, *envelope);
+    Level const level = level_with(word, *envelope);
     // One attempt: what a second one would need to keep costs every message.
     if ((word & closed) != 0 ||
         !limits.surely_allow(level + cell.backlog.load(std::memory_order_relaxed)) ||

@@ -3,7 +3,6 @@
 // there is up to it, the cell what its owner has taken but not yet received.
 
 #include <array>
-#include <utility>
 
 #include <janus/detail/message/cell.hpp>
 #include <janus/detail/message/envelope.hpp>
@@ -31,7 +30,7 @@ inline void set_level(Envelope& envelope, Level level) noexcept
 // Lets the senders see what has been consumed.
 void show_consumed(Cell& cell) noexcept;
 
-// From this level on, the envelopes of an inbox are unlikely to be in the nearer caches.
+// From this level on, the envelopes of a mailbox are unlikely to be in the nearer caches.
 inline constexpr Level long_inbox = 512 * one_message;
 // The last ones that came by, each at its number modulo the size.
 using RecentEnvelopes = std::array<Envelope*, 16>;
@@ -65,7 +64,7 @@ inline Level inbox_level(std::uintptr_t) noexcept
 {
     return 0;
 }
-inline Level level_with(Cell const&, std::uintptr_t, Envelope const&) noexcept
+inline Level level_with(std::uintptr_t, Envelope const&) noexcept
 {
     return 0;
 }
@@ -105,25 +104,15 @@ inline Level inbox_level(std::uintptr_t word) noexcept
 }
 // With the envelope on top, which also learns what it will lie on; the owner may be taking that
 // away.
-inline Level level_with(Cell const& cell, std::uintptr_t word, Envelope& envelope) noexcept
+inline Level level_with(std::uintptr_t word, Envelope& envelope) noexcept
 {
     Envelope* const top = newest(word);
     if (top == nullptr) {
         envelope.ahead = nullptr;
         return level_of(envelope);
     }
-    Level const below = std::atomic_ref(top->level).load(std::memory_order_relaxed);
-    if (below < long_inbox) [[likely]] {
-        envelope.ahead = std::atomic_ref(top->next).load(std::memory_order_relaxed);
-    } else {
-        static thread_local constinit std::array<RecentEnvelopes, 64> sent{};
-        auto& recent = sent[reinterpret_cast<std::uintptr_t>(&cell) / sizeof(Cell) % sent.size()];
-        // A second attempt finds itself.
-        if (Envelope*& earlier = recent[messages_of(below) % recent.size()]; earlier != &envelope) {
-            envelope.ahead = std::exchange(earlier, &envelope);
-        }
-    }
-    return below + level_of(envelope);
+    envelope.ahead = std::atomic_ref(top->next).load(std::memory_order_relaxed);
+    return std::atomic_ref(top->level).load(std::memory_order_relaxed) + level_of(envelope);
 }
 
 #endif

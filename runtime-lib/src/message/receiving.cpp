@@ -5,7 +5,6 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/answer_slot.hpp>
-#include <janus/detail/message/body.hpp>
 #include <janus/detail/message/envelope.hpp>
 #include <janus/mailbox.hpp>
 
@@ -95,12 +94,12 @@ template <bool is_long> Envelope* reverse(Cell& cell, Envelope* top, Envelope* i
 {
     std::uint32_t const generation = cell.generation.load(std::memory_order_relaxed);
     RecentEnvelopes recent{};
-    Envelope* near_end = nullptr;
+    Envelope* near_its_end = nullptr;
     Envelope* first = nullptr;
     Level taken = 0;
     for (Envelope* envelope = top; envelope != in_place;) {
         Envelope* const older = envelope->next;
-        fetch_soon(envelope->ahead);
+        is_long ? fetch_soon(envelope->ahead) : __builtin_prefetch(envelope->ahead);
         if (envelope->generation != generation) [[unlikely]] {
             envelope = take_foreign(cell, envelope);
             continue;
@@ -111,14 +110,14 @@ template <bool is_long> Envelope* reverse(Cell& cell, Envelope* top, Envelope* i
             cell.runtime->life().stop_was_requested(cell);
             close_after(cell, std::exchange(first, nullptr));
             taken = 0;
-            near_end = nullptr;
+            near_its_end = nullptr;
         } else {
             envelope->next = first;
             envelope->ahead =
                 is_long ? std::exchange(recent[messages_of(taken) % recent.size()], envelope)
                         : first;
             if (is_long && messages_of(taken) == recent.size()) {
-                near_end = envelope;
+                near_its_end = envelope;
             }
             first = envelope;
             taken += level_of(*envelope);
@@ -126,9 +125,7 @@ template <bool is_long> Envelope* reverse(Cell& cell, Envelope* top, Envelope* i
         envelope = older;
     }
     count_taken(cell, taken);
-    if (cell.body != nullptr) {
-        cell.body->near_end = near_end;
-    }
+    set_near_end(cell, near_its_end);
     return first;
 }
 
@@ -190,26 +187,26 @@ void absorb_early(Cell& cell) noexcept
     };
     // `near_end` lies that far before the end, so in a shorter queue it is gone. Grains and
     // `drop_oldest` have their own ways with the queue.
-    if (cell.body == nullptr || cell.owner.load(std::memory_order_relaxed) == Owner::grain ||
+    if (cell.owner.load(std::memory_order_relaxed) == Owner::grain ||
         cell.kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::drop_oldest ||
         newest(cell.inbox.load(std::memory_order_relaxed)) == nullptr ||
         further_on(cell.queue) == nullptr) {
         return;
     }
     Envelope* const first = cell.queue;
-    Envelope* behind = cell.queue = cell.body->near_end != nullptr ? cell.body->near_end : first;
+    Envelope* behind = cell.queue = near_end(cell) != nullptr ? near_end(cell) : first;
     absorb(cell);
     cell.queue = first;
     Envelope* ahead = further_on(behind);
     // The last ones learn what has come behind them.
     for (Envelope const* const last = ahead; ahead->next != nullptr; ahead = ahead->next) {
         behind->ahead = ahead;
-        if (behind == last && cell.body->near_end != nullptr) {
+        if (behind == last && near_end(cell) != nullptr) {
             return;
         }
         behind = behind->next;
     }
-    cell.body->near_end = behind;
+    set_near_end(cell, behind);
 }
 
 bool refill(Cell& cell) noexcept

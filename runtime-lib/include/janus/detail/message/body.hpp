@@ -12,8 +12,6 @@
 
 namespace janus::detail {
 
-struct Envelope;
-
 class Body : public Pooled {
 public:
     virtual ~Body() = default;
@@ -31,8 +29,6 @@ public:
     virtual void end_interleaved() noexcept {}
     // Handles signals itself instead of running a coroutine (supervisors).
     virtual bool handles_signals() const noexcept { return false; }
-
-    Envelope* near_end = nullptr; // of a long queue, see `absorb_early`; the cell has no room
 };
 
 } // namespace janus::detail

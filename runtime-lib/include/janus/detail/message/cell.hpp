@@ -95,7 +95,7 @@ struct alignas(64) CellFront {
         false}; // senders wait for room, or the oldest messages are to go
     std::atomic<Owner> owner{Owner::nobody};
     Runtime* runtime = nullptr;
-    std::atomic<std::int64_t> restart_due{0}; // while down; 0 is none
+    std::atomic<std::int64_t> restart_due{0}; // while down; 0 is none; below it, see `near_end`
     Body* body = nullptr;
     Extras* extras = nullptr;
 };
