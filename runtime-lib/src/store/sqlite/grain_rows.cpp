@@ -1,5 +1,7 @@
 #include "store/sqlite/grain_rows.hpp"
 
+#include <utility>
+
 namespace janus::detail {
 
 namespace {
