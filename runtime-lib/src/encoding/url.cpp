@@ -65,6 +65,10 @@ Result<String, DecodeError> url_join(String const& base, String const& reference
     if (from.is_error() || to.is_error() || !urls::resolve(*from, *to, joined)) {
         return DecodeError{DecodeError::Invalid{{}, "not a URL"}};
     }
+    // Boost 1.81 keeps what leads above the root; RFC 3986 drops it.
+    for (auto path = joined.encoded_segments(); !path.empty() && path.front() == "..";) {
+        path.erase(path.begin());
+    }
     return String(std::string_view(joined.buffer()));
 }
 
