@@ -34,6 +34,13 @@ function(janus_precompile target)
   endif()
 endfunction()
 
+# g++ compiles what gets installed as it does for users, so that the tests show a missing include.
+function(janus_precompile_installed target)
+  if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    janus_precompile(${target} ${ARGN})
+  endif()
+endfunction()
+
 # Compiles the files of each folder together, a few in one go: most of the time goes into reading
 # headers. Names in unnamed namespaces therefore have to differ within a folder. g++ takes such
 # files for headers, in which types of unnamed namespaces would be a fault; clang complains of names

@@ -10,8 +10,7 @@ endif()
 add_library(janus_runtime STATIC ${sources})
 add_library(janus::runtime ALIAS janus_runtime)
 janus_own_target(janus_runtime)
-# g++ 12 would forget the pragmas in ours.
-janus_precompile(janus_runtime <chrono> "$<$<CXX_COMPILER_ID:Clang>:<janus/values.hpp$<ANGLE-R>>")
+janus_precompile_installed(janus_runtime <chrono> <janus/values.hpp>)
 set_target_properties(janus_runtime PROPERTIES
   EXPORT_NAME runtime
   POSITION_INDEPENDENT_CODE ON)

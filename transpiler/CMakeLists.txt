@@ -32,7 +32,8 @@ add_custom_command(
 add_library(janus_compiler STATIC ${sources} "${embedded}")
 janus_own_target(janus_compiler)
 janus_exempt_from_sanitizers(janus_compiler)
-janus_precompile(janus_compiler "${CMAKE_CURRENT_SOURCE_DIR}/semantics/program/program.hpp")
+janus_precompile_installed(janus_compiler
+  "${CMAKE_CURRENT_SOURCE_DIR}/semantics/program/program.hpp")
 janus_compile_together(janus_compiler ${sources})
 target_include_directories(janus_compiler PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 # From janusc's own place to what `run` builds programs with.
