@@ -1,5 +1,5 @@
 # Sockets and HTTP: our own clients in the simulator and on the real network, then those of others
-# (Node, ws, curl, wrk, ab, Chromium). Without Node or Chromium their tests say "skipped".
+# (Node, ws, Python, curl, wrk, ab, Chromium). Without these their tests say "skipped".
 
 set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
 add_executable(net_site)
@@ -14,7 +14,13 @@ foreach(name sockets http)
 endforeach()
 add_test(NAME "${JANUS_TEST_PREFIX}net/chat simulated" COMMAND janusc test --sim --nodes 3
   --seeds 20 --faults all "${PROJECT_SOURCE_DIR}/examples/chat/main.jan")
-foreach(name websocket http_clients tls browser)
+add_test(NAME "${JANUS_TEST_PREFIX}net/slow clients"
+  COMMAND janusc test --sim --seeds 3 --faults yield,wake "${here}/slow_test.jan")
+add_test(NAME "${JANUS_TEST_PREFIX}net/hangup"
+  COMMAND janusc test --sim --seeds 20 --faults hangup "${here}/hangup_test.jan")
+set_tests_properties("${JANUS_TEST_PREFIX}net/hangup" PROPERTIES
+  PASS_REGULAR_EXPRESSION "it has ended with 1006")
+foreach(name websocket second_client http_clients tls browser)
   add_test(NAME "${JANUS_TEST_PREFIX}net/${name}"
     COMMAND bash "${here}/with_node.sh" "$<TARGET_FILE_DIR:janusc>" "${here}/${name}.js")
 endforeach()

@@ -56,6 +56,11 @@ tests({
     const answer = await rest(net.connect(site.ports[0], "127.0.0.1").end("GET /size HTTP/1.1\r\n\r\n\r\n"));
     assert.deepEqual(String(answer).match(/HTTP.1.1 \d+/g), ["HTTP/1.1 200"]);
   },
+  async "trailers are no headers, and a kept connection is announced"() {
+    const answer = String(await rest(net.connect(site.ports[0], "127.0.0.1")
+      .end("GET /sub/ HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\nRange: bytes=0-0\r\n\r\n")));
+    assert.match(answer, /^HTTP.1.1 200 .*Keep-Alive: timeout=120.*0123456789$/s);
+  },
   async "a body without a length is named in the log"() {
     const request = http.request(`${url}/size`, { method: "DELETE", agent: new http.Agent({ keepAlive: true }) });
     request.on("error", () => {}).write("{}\r\n\r\n");
@@ -81,8 +86,13 @@ tests({
     assert.equal(await status(`-m 25 ${url}/size`), "200");
     const others = Array.from({ length: 60 }, () => net.connect(site.ports[1], "127.0.0.1"));
     await Promise.all(others.map((socket) => (socket.write("hi\n"), once(socket, "data"))));
-    idle.push(...others);
     await site.says("ulimit -n");
+    // A socket that has never said a word goes too, and the others stay.
+    const mute = Array.from({ length: 200 }, () => net.connect(site.ports[1], "127.0.0.1").on("error", () => {}));
+    await Promise.any(mute.map((socket) => new Promise((closed) => socket.on("close", closed))));
+    assert.equal(await status(`-m 25 ${url}/size`), "200");
+    await Promise.all(others.map((socket) => (socket.write("hi\n"), once(socket, "data"))));
+    idle.push(...others, ...mute);
     idle.forEach((socket) => socket.destroy());
     await site.end();
   },

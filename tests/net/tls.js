@@ -30,6 +30,12 @@ tests({
     assert.equal(await get("localhost", "one"), "for localhost");
     assert.equal(await get("127.0.0.2", "one"), "TLS: IP address mismatch");
     assert.equal(await get("localhost", "system"), "TLS: unable to get local issuer certificate");
+    await run("openssl req -new -key one/node.key -subj /CN=other -addext subjectAltName=DNS:other.example -out other.csr");
+    await run("openssl x509 -req -in other.csr -copy_extensions copy -CA one/ca.pem -CAkey one/ca.key -out other.pem");
+    new WebSocket.Server({ server }).on("connection", (socket) => socket.close(4001, "wss"));
+    assert.equal(await run(`net_site ws wss://localhost:${server.address().port} one`), "4001 wss");
+    server.setSecureContext({ cert: fs.readFileSync("other.pem"), key: fs.readFileSync("one/node.key") });
+    assert.equal(await get("localhost", "one"), "TLS: hostname mismatch");
   },
   async "clients may need a certificate, also when they come back"() {
     fs.copyFileSync("one/ca.pem", "one/clients.pem");
@@ -41,7 +47,7 @@ tests({
   },
   async "certificates are read again, once both files are there"() {
     fs.copyFileSync("two/node.pem", "one/node.pem");
-    assert.equal(await run(`curl -s --cacert one/ca.pem ${url}/size`), "0");
+    assert.equal(await run(`curl -s -0 --no-alpn --cacert one/ca.pem ${url}/size ${url}/size`), "00");
     await site.says("the former certificates stay in use");
     fs.copyFileSync("two/node.key", "one/node.key");
     assert.equal(await run(`net_site get ${url}/size two`), "0");
@@ -52,5 +58,6 @@ tests({
     assert.equal(await run(`net_site get ${url}/size two`), "TLS: certificate has expired");
     await site.says("has expired");
     await site.end();
+    assert.equal(site.said.match(/stay in use/g).length, 1);
   },
 });

@@ -78,6 +78,15 @@ tests({
     other.send("a");
     await once(other, "message");
   },
+  async "unfinished messages take only so much memory together"() {
+    const sockets = await Promise.all(Array.from({ length: 900 }, () => open({ perMessageDeflate: false })));
+    sockets.forEach((socket) => socket.send("x".repeat(190000), { fin: false }));
+    assert.match(await Promise.any(sockets.map(closed)), /^1013/);
+    const other = await open();
+    other.send("a");
+    await once(other, "message");
+    sockets.forEach((socket) => socket.terminate());
+  },
   async "SIGTERM tells all clients"() {
     const sockets = await Promise.all(Array.from({ length: 250 }, () => open()));
     const plain = net.connect(site.ports[1], "127.0.0.1");

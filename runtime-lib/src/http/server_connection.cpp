@@ -15,7 +15,6 @@ namespace {
 
 // Long, for few clients repeat a request that meets the end of it.
 constexpr std::int64_t longest_idle = 300'000;
-constexpr std::int64_t stalled_after = 2'000;
 constexpr std::int64_t bodies_at_a_time = 8; // of the largest size
 
 [[gnu::noinline]] void append_date(std::string& out, Runtime& runtime)
@@ -46,11 +45,12 @@ public:
 
     Task<> run()
     {
+        std::int64_t idle_since = runtime_.coarse_milliseconds();
         for (keeps_alive_ = true; keeps_alive_;) {
             is_between_requests_ = true;
-            connection_->idle_since = runtime_.coarse_milliseconds();
+            connection_->idle_since = idle_since;
             connection_->set_reader(&current_cell());
-            WaitUntil coming(connection_->idle_since + longest_idle, [this] {
+            WaitUntil coming(idle_since + longest_idle, [this] {
                 return !connection_->unread().empty() || connection_->has_news() ||
                        serving_->is_over || server_.acceptor->is_stopped();
             });
@@ -70,6 +70,7 @@ public:
             }
             auto exchanging = exchange();
             co_await exchanging;
+            idle_since = runtime_.coarse_milliseconds();
             if ((is_between_requests_ = keeps_alive_ && server_.servings > 1)) {
                 co_return; // it is another one's turn
             }
@@ -167,7 +168,8 @@ private:
                 deadline = deadline_in(server_.limits.timeout);
             }
             if (reader.is_header_done()) {
-                connection_->idle_since = runtime_.coarse_milliseconds() + stalled_after;
+                connection_->idle_since =
+                    runtime_.coarse_milliseconds() + Connection::stalled_after;
             }
             auto receiving = connection_->receive(deadline);
             if (bool const goes_on = co_await receiving; !goes_on) {

@@ -109,6 +109,8 @@ public:
         return ended(abnormal_closure, "closed without a word");
     }
 
+    std::size_t unfinished() const override { return message_.size(); }
+
     void write(std::string& out, Outgoing const& message) const override
     {
         if (message.is_text && !is_utf8(message.data)) { // every client would hang up

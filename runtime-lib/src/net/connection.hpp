@@ -11,6 +11,7 @@ namespace janus::detail {
 class Connection {
 public:
     static constexpr std::size_t part = std::size_t{64} << 10;
+    static constexpr std::int64_t stalled_after = 2'000; // milliseconds
 
     static std::shared_ptr<Connection> open(std::shared_ptr<Net> net,
                                             std::unique_ptr<Stream> stream);
@@ -37,7 +38,8 @@ public:
     // Until the network has taken what was written. Each `part` has so many milliseconds.
     Task<> sent(std::int64_t patience);
 
-    // Since when it has no request, or a stalled one: closing it would lose nothing.
+    // Since when it has no request, or a stalled one; of a socket whose client has never said
+    // anything, since when it has got nothing either. Closing it would lose nothing.
     std::atomic<std::int64_t> idle_since{no_deadline};
 
 private:

@@ -18,7 +18,8 @@ enum CloseCode : std::int64_t {
     invalid_data = 1'007,
     policy_violation = 1'008,
     too_big = 1'009,
-    internal_error = 1'011
+    internal_error = 1'011,
+    try_again_later = 1'013
 };
 
 struct Outgoing {
@@ -42,6 +43,8 @@ public:
     virtual Step read(std::string_view bytes) = 0;
     // The other side has finished, behind these.
     virtual Step read_last(std::string_view rest);
+    // Bytes that it has used, of a message that is not whole yet.
+    virtual std::size_t unfinished() const { return 0; }
 
     virtual void write(std::string& out, Outgoing const& message) const = 0;
     // Empty where there is no such thing.

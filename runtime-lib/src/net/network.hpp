@@ -49,6 +49,7 @@ public:
 
     Runtime& runtime;
     std::shared_ptr<Net> const net;
+    std::atomic<std::size_t> unfinished{0}; // bytes of large messages that have come in part
 
 private:
     std::shared_ptr<Certificates> certificates_in(std::string const& folder);

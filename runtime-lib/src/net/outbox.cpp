@@ -63,6 +63,10 @@ void Outbox::write_out()
 {
     if (!bytes_.empty()) {
         connection_->stream().write(bytes_);
+        unsent_ += bytes_.size();
+        if (connection_->idle_since != no_deadline) { // who only listens is not idle
+            connection_->idle_since = now_milliseconds(*cell_.cell) + Connection::stalled_after;
+        }
     }
     bytes_.capacity() > 2'048 ? std::string().swap(bytes_) : bytes_.clear();
     sizes_ = std::vector<std::size_t>();
@@ -135,6 +139,19 @@ std::optional<NetEvent::Closed> Outbox::flush()
         }
     }
     return reason_;
+}
+
+void Outbox::note_heard()
+{
+    LockGuard const guard(lock_);
+    connection_->idle_since = no_deadline;
+}
+
+bool Outbox::has_drained()
+{
+    LockGuard const guard(lock_);
+    std::size_t const before = std::exchange(unsent_, connection_->stream().unsent());
+    return std::exchange(was_held_up_, unsent_ != 0) && unsent_ < before;
 }
 
 void Outbox::detach()

@@ -44,6 +44,10 @@ public:
     bool is_due();
     // Gives the reason if it was closed.
     std::optional<NetEvent::Closed> flush();
+    // The other side has said something: it is never closed to make room.
+    void note_heard();
+    // Of the bytes that waited for the network at the last call, some have left.
+    bool has_drained();
     // The cell ends.
     void detach();
 
@@ -65,6 +69,8 @@ private:
     std::string bytes_;
     std::vector<std::size_t> sizes_; // of its messages, if those may be dropped
     std::vector<Cell*> waiting_;
+    std::size_t unsent_ = 0; // at that call, and all that was written since
+    bool was_held_up_ = false;
     std::optional<NetEvent::Closed> reason_;
     std::atomic<bool> is_open_{true};
     bool has_news_ = false;

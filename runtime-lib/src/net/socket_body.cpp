@@ -67,6 +67,7 @@ public:
     }
     ~SocketBody() override
     {
+        hold_unfinished(0);
         window_->is_watched = false;
         connection_->set_reader(nullptr);
         outbox_->detach();
@@ -184,6 +185,7 @@ private:
                 is_at_end_ = !goes_on;
             } else if (!goes_on || !bytes.empty()) {
                 heard_ = cell().runtime->coarse_milliseconds();
+                outbox_->note_heard();
                 step = goes_on ? outbox_->framing->read(bytes) : outbox_->framing->read_last(bytes);
             }
             connection_->consume(step.used);
@@ -193,7 +195,21 @@ private:
                 take(*std::move(step.event));
             }
         }
+        if (!hold_unfinished(connection_->unread().size() + outbox_->framing->unfinished())) {
+            tell_closed({"too many unfinished messages", try_again_later});
+        }
         window_->is_watched = stage_ != Stage::open || window_->is_full();
+    }
+
+    // False if that is more than all sockets may hold together. A small one always has room, and
+    // so has a large one that is alone.
+    bool hold_unfinished(std::size_t size)
+    {
+        constexpr std::size_t most = std::size_t{128} << 20;
+        size = size > 2 * Connection::part ? size : 0;
+        std::size_t const before = std::exchange(unfinished_, size);
+        return size == before || (network_.unfinished += size - before) <= most + size ||
+               size < before;
     }
 
     // Who reads none of them gets no more.
@@ -224,11 +240,12 @@ private:
         post_unlimited(owner_, envelope);
     }
 
-    // The other side is not silent while nobody listens.
+    // The other side is not silent while nobody listens, nor while it reads its way to a ping.
     void look_at_clock()
     {
         auto const& settings = outbox_->settings;
-        heard_ = window_->is_full() ? now() : heard_;
+        bool const reads = settings.ping > 0 && outbox_->has_drained();
+        heard_ = window_->is_full() || reads ? now() : heard_;
         Deadline due = settings.idle > 0 ? heard_ + std::min<std::int64_t>(settings.idle, 1LL << 40)
                                          : no_deadline;
         if (now() >= due) {
@@ -313,6 +330,7 @@ private:
     bool is_at_end_ = false; // of what comes
     std::int64_t heard_ = 0;
     std::size_t unsent_ = 0;
+    std::size_t unfinished_ = 0;
     NetEvent::Closed reason_;
     Timer timer_;
 };

@@ -74,7 +74,7 @@ Task<> welcome(std::shared_ptr<Listening const> port, std::shared_ptr<Connection
     if (connection->stream().unsent() != 0) {
         co_return;
     }
-    connection->idle_since = no_deadline;
+    connection->idle_since = now_milliseconds(current_cell()) + Connection::stalled_after;
     try {
         auto opening = open_socket(connection, make_framing(port->framing, port->max_message),
                                    port->settings, port->accept);

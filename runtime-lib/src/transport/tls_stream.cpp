@@ -182,14 +182,16 @@ std::vector<std::filesystem::file_time_type> Certificates::file_times() const
 SSL* Certificates::new_session(bool has_dialled)
 {
     LockGuard const guard(lock_);
+    auto const now = file_times();
     try {
-        if (auto now = file_times(); now != read_at_) {
+        if (now != read_at_) {
             context_ = read_();
-            read_at_ = std::move(now);
+            read_at_ = now;
         }
     } catch (ClusterError const& error) { // perhaps only half of them are replaced yet
-        std::string const text = error.what();
-        warn_(text.substr(0, text.find('\n')) + "; the former certificates stay in use");
+        if (std::string const text = error.what(); std::exchange(failed_at_, now) != now) {
+            warn_(text.substr(0, text.find('\n')) + "; the former certificates stay in use");
+        }
     }
     SSL* const session = SSL_new(context_.get());
     has_dialled ? SSL_set_connect_state(session) : SSL_set_accept_state(session);

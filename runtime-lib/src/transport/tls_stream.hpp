@@ -41,6 +41,7 @@ private:
     Warn const warn_;
     Lock lock_;
     std::vector<std::filesystem::file_time_type> read_at_ = file_times();
+    std::vector<std::filesystem::file_time_type> failed_at_ = read_at_;
     TlsContext context_ = read_();
 };
 
