@@ -50,14 +50,18 @@ OpenStore::OpenStore(std::string const& where, bool may_create)
         throw Problem("there is no store '" + where + "'");
     }
     store_ = open_store(where, "janusc");
-    for_each_page(std::string(detail::schema_type), [this](Keys keys) {
+    std::vector<StoreRow> rows;
+    for_each_page(std::string(detail::schema_type), [&](Keys keys) {
         for (LoadResult& found : read(keys)) {
             if (found.status == StoreStatus::done) {
-                schemas_.push_back(std::move(found.row));
+                rows.push_back(std::move(found.row));
             }
         }
     });
-    std::ranges::sort(schemas_, std::greater(), &StoreRow::stored_at);
+    std::ranges::sort(rows, std::greater(), &StoreRow::stored_at);
+    for (StoreRow const& row : rows) {
+        schemas_.push_back({parse(row.bytes)});
+    }
 }
 
 detail::TableResult OpenStore::exchange(detail::TableRequest request)
@@ -72,12 +76,20 @@ detail::TableResult OpenStore::exchange(detail::TableRequest request)
 
 Schema OpenStore::schema_of(std::string const& type)
 {
-    for (StoreRow const& row : schemas_) {
-        if (Schema const schema{parse(row.bytes)}; schema.name() == type) {
-            return schema;
+    auto const found = std::ranges::find(schemas_, type, &Schema::name);
+    return found != schemas_.end() ? *found : Schema();
+}
+
+bool OpenStore::is_erased_later(StoreKey const& key)
+{
+    return std::ranges::any_of(schemas_, [&](Schema const& later) {
+        if (!later.was_called(key.type)) {
+            return false;
         }
-    }
-    return {};
+        StoreKey const heir{later.name(), key.key};
+        StoreRow const row = read(Keys(&heir, 1))[0].row;
+        return row.etag != 0 && !row.has_state;
+    });
 }
 
 void OpenStore::for_each_page(std::string const& type, std::function<void(Keys)> const& visit)

@@ -33,11 +33,13 @@ public:
 
     // The newest one.
     Schema schema_of(std::string const& type);
+    // The row is that of a grain that was renamed (`@was`), and erased under its later name.
+    bool is_erased_later(StoreKey const& key);
 
 private:
     std::unique_ptr<Store> store_;
     std::unique_ptr<detail::MemberTable> members_; // once it is needed
-    std::vector<StoreRow> schemas_;                // the newest first
+    std::vector<Schema> schemas_;                  // the newest first
 };
 
 } // namespace janus::tool

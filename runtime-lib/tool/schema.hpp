@@ -73,6 +73,10 @@ struct Schema {
     json::value facts; // null: the store does not know the type
 
     std::string name() const { return string_of(facts.at("name")); }
+    bool was_called(std::string_view older) const
+    {
+        return std::ranges::count(facts.at("was").as_array(), json::value(older)) != 0;
+    }
     std::int64_t revision() const { return facts.at("revision").as_int64(); }
     Type key() const { return part("key"); }
     Type state() const { return part("state"); }

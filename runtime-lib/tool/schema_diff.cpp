@@ -123,8 +123,9 @@ void compare_grains(Schema const& before, Schema const& now, std::vector<Differe
     state.compare(name, before.state(), now.state());
     for (Difference& one : state.found) {
         if (migrates && std::exchange(one.loses_data, false)) {
-            one.text =
-                one.text.substr(0, one.text.find(';')) + "; only what `migrate` takes over is kept";
+            one.text = one.text.substr(0, one.text.find(';')) +
+                       "; only what `migrate` takes over is kept, and the old version refuses a "
+                       "migrated state";
         }
         all.push_back(one);
     }
@@ -140,11 +141,10 @@ std::vector<Difference> differences(json::array const& older, json::array const&
 {
     std::vector<Difference> all;
     for (json::value const& old : older) {
-        auto const heir = std::ranges::find_if(newer, [&](json::value const& one) {
-            return one.at("name") == old.at("name") ||
-                   std::ranges::count(one.at("was").as_array(), old.at("name")) != 0;
-        });
         std::string const name = string_of(old.at("name"));
+        auto const heir = std::ranges::find_if(newer, [&](json::value const& one) {
+            return one.at("name") == old.at("name") || Schema{one}.was_called(name);
+        });
         if (heir == newer.end()) {
             all.push_back({true, name,
                            "is no longer stored; if it or its file was renamed, write @was(\"" +

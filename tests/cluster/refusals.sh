@@ -11,6 +11,7 @@ refused "contradicts --tls" shop --tls x --insecure
 refused "no duration (like 500ms or 30s) (from JANUS_DRAIN)" env JANUS_DRAIN=soon shop
 echo 'clutser = "shop"' >wrong.toml
 refused "wrong.toml: 'clutser' is no option" shop --config wrong.toml
+refused "is no address" shop --advertise nowhere
 refused "cannot use 'none/ca.pem'" shop --tls none
 refused "no cluster has used this store" janusc cluster nodes
 

@@ -39,3 +39,11 @@ await has_said caller supervising
 end_node d KILL
 await has_said e ring
 end_node caller TERM
+
+# It also outlives the name of its grain.
+kill_nodes
+mkdir renamed
+sed 's/\bCounter\b/Meter/; s/^grain/@was("counters.Counter")\n&/' old/counters.jan \
+    >renamed/counters.jan
+join_node f program renamed --serve --offers abacus
+await has_said f ring

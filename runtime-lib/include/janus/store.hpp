@@ -99,6 +99,7 @@ struct ListResult {
     StoreStatus status = StoreStatus::unavailable;
     std::vector<StoreKey> keys = {};
     StoreFault fault = {};
+    std::int64_t last_due = 0; // of `due`: the reminder of the last key
 };
 
 // The user of a store: a program, and the stored names of its grain types.
@@ -149,8 +150,8 @@ public:
     virtual void claim(StoreClaim claim, Loaded done) = 0;
     // The first rows with state from this key on, in the order of types and keys as bytes.
     virtual void list(StoreKey from, std::size_t limit, Listed done) = 0;
-    // The first rows whose next reminder is not after `until`, the earliest first.
-    virtual void due(std::int64_t until, std::size_t limit, Listed done) = 0;
+    // The first rows whose next reminder lies in `from` to `until`, the earliest first.
+    virtual void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) = 0;
     // `read` and `claim` in one step, where the store knows who lives. Makes this process the
     // owner, also where nothing was stored yet. A row that exists and belonged to a process that
     // has ended gets a higher epoch.

@@ -163,6 +163,10 @@ void StateReader::close()
     while (next(found)) {
         frame_.passed.push_back(found);
     }
+    if (!frame_.absent.empty() && absent_field_.empty()) {
+        absent_field_ = place();
+        absent_field_.append(absent_field_.empty() ? "" : ".").append(frame_.absent);
+    }
     if (!frame_.passed.empty() && !frame_.absent.empty() && rename_.is_none()) {
         rename_ = Rename{place(), frame_.absent};
     }

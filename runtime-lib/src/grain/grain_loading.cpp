@@ -12,6 +12,22 @@
 
 namespace janus::detail {
 
+namespace {
+
+// A field that a newer revision lacks is not new: a migration has taken its value elsewhere.
+std::string problem_in(StateReader const& reader, std::uint32_t newer_revision, Unknown policy)
+{
+    if (reader.failed() || newer_revision == 0 ||
+        (reader.absent_field().empty() && policy != Unknown::refuse)) {
+        return reader.reason();
+    }
+    return "it is of revision " + std::to_string(newer_revision) +
+           (reader.absent_field().empty() ? "" : ", which has no `" + reader.absent_field() + '`') +
+           ". Run the version that has written it, or restore a backup from before that";
+}
+
+} // namespace
+
 void GrainActivation::begin_load()
 {
     now_->load = std::make_shared<GrainLoad>();
@@ -133,11 +149,12 @@ void GrainActivation::restore(Grain& grain)
     StateReader reader(std::string_view(row.bytes), type_.unknown);
     reader.read_field(reminders_tag, now_->reminders);
     grain.decode(reader);
-    if (reader.failed()) {
+    now_->newer_revision = row.revision > type_.revision ? row.revision : 0;
+    if (std::string const problem = problem_in(reader, now_->newer_revision, type_.unknown);
+        !problem.empty()) {
         refusal_ = AskError{AskError::StorageFailed{false}};
-        throw EscapedError(
-            Error("StorageFailed", "the stored state of " + String(type_.name) +
-                                       " cannot be read: " + String(reader.reason())));
+        throw EscapedError(Error("StorageFailed", "the stored state of " + String(type_.name) +
+                                                      " cannot be read: " + String(problem)));
     }
     report_unknown(reader);
     now_->unknown = reader.take_unknown();

@@ -111,11 +111,12 @@ void GrainActivation::start_commit(Moment moment)
     write.epoch = now_->epoch;
     write.write_id = cell_.runtime->random().next();
     write.stored_at = cell_.runtime->clock().wall_nanoseconds() / 1'000'000;
-    write.revision = type_.revision;
+    write.revision = std::max(type_.revision, now_->newer_revision);
     now_->reminders_changed = false;
     if (std::exchange(now_->erase_wanted, false)) {
         write.erase = true;
         now_->unknown = {};
+        now_->newer_revision = 0;
         now_->grain->construct();
         now_->reminders = {};
         now_->stored = {};

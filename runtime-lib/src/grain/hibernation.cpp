@@ -35,8 +35,9 @@ bool GrainActivation::may_hibernate() const
 {
     return type_.hibernates && !route_ && !alarm_ && !commits_ && until_asleep_.empty() &&
            !loading_.load(std::memory_order_acquire) && !now_->reminders_changed &&
-           now_->unknown.is_empty() && cell_.waiter->ready == nullptr &&
-           moment_in_receive() == Moment::at_rest && is_unattached(*cell_.extras);
+           now_->unknown.is_empty() && now_->newer_revision == 0 &&
+           cell_.waiter->ready == nullptr && moment_in_receive() == Moment::at_rest &&
+           is_unattached(*cell_.extras);
 }
 
 bool GrainActivation::hibernate()

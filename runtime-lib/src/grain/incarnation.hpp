@@ -60,6 +60,8 @@ struct GrainActivation::Incarnation final : Pooled, LiveState {
     std::int64_t rung_for = 0; // the reminder, as it was due, that woke the grain up; 0 for none
     std::uint64_t etag = 0;
     std::uint64_t epoch = 0;
+    // Of a state that a newer program has written. It stays, or that would migrate it again.
+    std::uint32_t newer_revision = 0;
     Option<Timestamp> stored_at;
     std::exception_ptr failure;
     bool reminders_changed = false; // since the last write, also by on_activate

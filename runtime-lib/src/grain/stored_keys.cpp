@@ -2,6 +2,9 @@
 
 #include <janus/grain.hpp>
 
+#include <optional>
+#include <set>
+
 #include <janus/detail/task/spawn_blocking.hpp>
 
 #include "grain/grain_host.hpp"
@@ -11,29 +14,47 @@ namespace janus::detail {
 
 namespace {
 
-class KeyListing final : public BlockingJob {
+template <class Answer> class StoreCall final : public BlockingJob {
 public:
-    KeyListing(Store& store, StoreKey from, std::size_t limit)
-        : store_(store), from_(std::move(from)), limit_(limit)
-    {}
+    using Call = std::function<void(std::function<void(Answer)>)>;
+
+    explicit StoreCall(Call call) : call_(std::move(call)) {}
 
     // Simulations call this; their store answers at once.
     void run() noexcept override { start(nullptr); }
     void start(std::shared_ptr<BlockingJob> const& self) override
     {
-        store_.list(from_, limit_, [this, self](ListResult found) {
-            result = std::move(found);
+        call_([this, self](Answer found) {
+            answer = std::move(found);
             finish();
         });
     }
 
-    ListResult result;
+    Answer answer;
 
 private:
-    Store& store_;
-    StoreKey const from_;
-    std::size_t const limit_;
+    Call const call_;
 };
+
+template <class Answer> Task<Answer> answer_to(typename StoreCall<Answer>::Call call)
+{
+    auto const job = std::make_shared<StoreCall<Answer>>(std::move(call));
+    BlockingWait waiting(job);
+    co_await waiting;
+    co_return std::move(job->answer);
+}
+
+// The present one first, as an activation looks for them.
+std::vector<std::string> stored_names(std::string_view name)
+{
+    std::vector<std::string> names{std::string(name)};
+    for (GrainType const* const type : program_grain_types()) {
+        if (type->name == name) {
+            names.insert(names.end(), type->older_names.begin(), type->older_names.end());
+        }
+    }
+    return names;
+}
 
 // The smallest key from this one on that may have the prefix. Lengths stand in front of the text,
 // so those that have it lie together for each length, and the rest is skipped (a skip scan).
@@ -61,37 +82,88 @@ std::string next_candidate(std::string const& key, std::string_view prefix)
     return head;
 }
 
+struct Query {
+    Store& store;
+    std::vector<std::string> names;
+    std::string prefix;
+    std::string after;
+    std::size_t limit;
+    bool (*fits)(std::string_view);
+
+    std::set<std::string> keys = {};
+    std::optional<StoreFault> fault = {};
+};
+
+// A grain that was erased under a later name has left its older row behind.
+Task<bool> is_superseded(Query& query, std::size_t name, std::string key)
+{
+    for (std::size_t later = 0; later < name && !query.keys.contains(key); ++later) {
+        auto reading = answer_to<LoadResult>([&](auto done) {
+            query.store.read({query.names[later], key}, done);
+        });
+        LoadResult const found = co_await reading;
+        if (found.status != StoreStatus::done) {
+            query.fault = found.fault;
+        }
+        if (query.fault || found.row.etag != 0) {
+            co_return !found.row.has_state;
+        }
+    }
+    co_return false;
+}
+
+// Keeps the first keys of all names so far.
+Task<> add_keys(Query& query, std::size_t name)
+{
+    constexpr std::size_t page = 128;
+    StoreKey from{query.names[name], query.after + '\0'};
+    for (bool has_more = true; has_more && !query.fault;) {
+        auto listing =
+            answer_to<ListResult>([&](auto done) { query.store.list(from, page, done); });
+        ListResult const found = co_await listing;
+        if (found.status != StoreStatus::done) {
+            query.fault = found.fault;
+        }
+        for (StoreKey const& one : found.keys) {
+            bool const is_full = query.keys.size() == query.limit;
+            if (one.type != from.type || query.fault ||
+                (is_full && one.key > *query.keys.rbegin())) {
+                co_return;
+            }
+            from.key = next_candidate(one.key, query.prefix);
+            if (from.key != one.key) {
+                continue;
+            }
+            from.key += '\0';
+            auto asking = is_superseded(query, name, one.key);
+            bool const is_gone = co_await asking;
+            if (!is_gone && query.fits(one.key) && query.keys.insert(one.key).second && is_full) {
+                query.keys.erase(std::prev(query.keys.end()));
+            }
+        }
+        has_more = found.keys.size() == page;
+    }
+}
+
 } // namespace
 
 Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string after,
                                       std::int64_t limit, bool (*fits)(std::string_view))
 {
-    constexpr std::size_t page = 128;
     GrainHost& host = host_of(current_runtime());
+    Query query{host.store(),     stored_names(type.view()),       prefix.to_std(),
+                std::move(after), static_cast<std::size_t>(limit), fits};
+    for (std::size_t name = 0; name < query.names.size() && limit > 0; ++name) {
+        auto adding = add_keys(query, name);
+        co_await adding;
+    }
+    if (query.fault) {
+        host.store_trouble().begin(type.to_std() + ".all", *query.fault);
+        co_return AskError{AskError::StorageFailed{false}};
+    }
     List<Bytes> keys;
-    StoreKey from{type.to_std(), after + '\0'};
-    for (bool has_more = limit > 0; has_more;) {
-        auto const listing = std::make_shared<KeyListing>(host.store(), from, page);
-        BlockingWait waiting(listing);
-        co_await waiting;
-        ListResult const& found = listing->result;
-        if (found.status != StoreStatus::done) {
-            host.store_trouble().begin(from.type + ".all", found.fault);
-            co_return AskError{AskError::StorageFailed{false}};
-        }
-        for (StoreKey const& one : found.keys) {
-            if (one.type != from.type || keys.len() == limit) {
-                co_return keys;
-            }
-            from.key = next_candidate(one.key, prefix.view());
-            if (from.key == one.key) {
-                from.key += '\0';
-                if (fits(one.key)) {
-                    keys.push(Bytes(one.key));
-                }
-            }
-        }
-        has_more = found.keys.size() == page;
+    for (std::string const& key : query.keys) {
+        keys.push(Bytes(key));
     }
     co_return keys;
 }

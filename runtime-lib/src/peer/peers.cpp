@@ -156,7 +156,8 @@ bool Peers::is_welcome(Option<Hello> const& hello)
     }
     if (hello->version != Hello{}.version) {
         return refuse(Rejected::stranger, "it speaks version " + std::to_string(hello->version) +
-                                              ", this node " + std::to_string(Hello{}.version));
+                                              ", this node " + std::to_string(Hello{}.version) +
+                                              ". Build all nodes with the same Janus");
     }
     if (hello->cluster.view() != cluster_) {
         return refuse(Rejected::stranger, "it belongs to the cluster '" + hello->cluster.to_std() +

@@ -91,19 +91,43 @@ void Balancer::fill_another(Roster const& roster)
     }
 }
 
+// Page by page: rows that nobody rings, such as those of a type that is gone, stay due for ever.
 void Balancer::wake_overdue()
 {
+    constexpr std::size_t page = 4'096;
     std::int64_t const now = placement_.host.runtime().clock().wall_nanoseconds() / 1'000'000;
-    placement_.host.store().due(now - 1'000, 4'096, [this, token = listing_](ListResult found) {
+    std::int64_t const from = std::exchange(due_from_, 0);
+    auto listed = [this, from, token = listing_](ListResult found) {
         if (found.keys.empty()) {
             return;
         }
-        placement_.peers.net().after(0, [this, keys = std::move(found.keys)] {
-            for (StoreKey const& key : keys) {
-                wake_grain_up(placement_.host.find(key.type, key.key, {}));
+        placement_.peers.net().after(0, [this, from, found = std::move(found)] {
+            due_from_ = found.keys.size() < page ? 0 : std::max(found.last_due, from + 1);
+            for (StoreKey const& key : found.keys) {
+                wake(key);
             }
         });
-    });
+    };
+    placement_.host.store().due(from, now - 1'000, page, std::move(listed));
+}
+
+// A row under an older name counts until the grain is stored under its present one.
+void Balancer::wake(StoreKey const& row)
+{
+    wake_grain_up(placement_.host.find(row.type, row.key, {}));
+    for (GrainType const* const type : program_grain_types()) {
+        if (std::ranges::count(type->older_names, row.type) == 0) {
+            continue;
+        }
+        StoreKey const heir{std::string(type->name), row.key};
+        placement_.host.store().locate(heir, [this, heir, token = listing_](LoadResult found) {
+            if (found.status == StoreStatus::done && found.row.etag == 0) {
+                placement_.peers.net().after(0, [this, heir] {
+                    wake_grain_up(placement_.host.find(heir.type, heir.key, {}));
+                });
+            }
+        });
+    }
 }
 
 void Balancer::obey(ClusterSettings const& settings)

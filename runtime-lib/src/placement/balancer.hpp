@@ -21,10 +21,12 @@ private:
     void each_second();
     void fill_another(Roster const& roster);
     void wake_overdue();
+    void wake(StoreKey const& row);
 
     Placement& placement_;
     std::shared_ptr<void const> const listing_ = std::make_shared<char>(); // held meanwhile
     std::uint32_t cursor_ = 0;
+    std::int64_t due_from_ = 0;
     std::uint64_t seconds_ = 0;
     std::uint64_t obeyed_ = 0;
 };

@@ -20,7 +20,7 @@ public:
     void locate(StoreKey key, Loaded done) final;
     void claim(StoreClaim claim, Loaded done) final;
     void list(StoreKey from, std::size_t limit, Listed done) final;
-    void due(std::int64_t until, std::size_t limit, Listed done) final;
+    void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) final;
     void load(StoreKey key, Loaded done) final;
     void commit(StoreWrite write, Committed done) final;
     void release(StoreKey key) final;
@@ -32,7 +32,7 @@ protected:
     struct Request {
         Call call;
         StoreWrite write;       // all have its key; `claim` its epoch, `due` its reminder too
-        std::uint64_t from = 0; // of `claim`, as are the next two
+        std::uint64_t from = 0; // of `due`; of `claim`, as are the next two
         std::uint64_t to = 0;
         bool spares_living = false;
         std::uint64_t limit = 0;

@@ -21,9 +21,9 @@ public:
     {
         store_->list(from, limit, done);
     }
-    void due(std::int64_t until, std::size_t limit, Listed done) override
+    void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override
     {
-        store_->due(until, limit, done);
+        store_->due(from, until, limit, done);
     }
     std::vector<StoredType> types(StoreUser const& user) override { return store_->types(user); }
     StoreTraits traits() const override { return store_->traits(); }

@@ -75,18 +75,20 @@ public:
             return found;
         }));
     }
-    void due(std::int64_t until, std::size_t limit, Listed done) override
+    void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override
     {
         done(locked([&] {
             std::multimap<std::int64_t, StoreKey> all;
             for (auto const& [key, row] : rows_) {
-                if (row.next_reminder != 0 && row.next_reminder <= until) {
+                if (row.next_reminder != 0 && row.next_reminder >= from &&
+                    row.next_reminder <= until) {
                     all.emplace(row.next_reminder, key);
                 }
             }
             ListResult found{StoreStatus::done};
             for (auto one = all.begin(); one != all.end() && found.keys.size() < limit; ++one) {
                 found.keys.push_back(one->second);
+                found.last_due = one->first;
             }
             return found;
         }));

@@ -1,5 +1,7 @@
 // What only a server can do to a store: die, hang, be replaced, be set up wrongly.
 
+#include <fstream>
+
 #include "postgresql_server.hpp"
 #include "store_calls.hpp"
 
@@ -51,8 +53,48 @@ TEST_CASE("a commit that never ends is unknown, and the row tells later", "[stor
     server.tell("start");
     auto const store = server.open();
     load(*store, account);
+    server.tell("sql", "ALTER ROLE janus RESET synchronous_commit"); // for the next session
     CHECK(commit(*store, write_of(account, 0, 1, "a")).status == StoreStatus::unknown);
-    CHECK(load(*store, account).row.write_id == 77);
+    // The server shows it now, but a failover would lose it.
+    CHECK(result_of<janus::LoadResult>(*store, &janus::Store::read, account).status ==
+          StoreStatus::unavailable);
+    server.tell("sql", "ALTER SYSTEM RESET synchronous_standby_names");
+    server.tell("kill");
+    server.tell("start");
+    CHECK(row_after_loss(*store).write_id == 77);
+}
+
+TEST_CASE("a server that forgets the password says so, and is used again when it is set", "[store]")
+{
+    PostgresqlServer const server;
+    server.tell("sql", "CREATE ROLE ann LOGIN SUPERUSER PASSWORD 'secret'");
+    std::ofstream(server.host() + "data/pg_hba.conf") << "local all ann scram-sha-256\n"
+                                                         "local all all trust\n";
+    server.tell("kill");
+    server.tell("start");
+    auto const store = janus::open_store(server.url() + "&user=ann&password=secret", "test");
+    load(*store, account);
+    commit(*store, write_of(account, 0, 1, "a"));
+    server.tell("sql", "ALTER ROLE ann PASSWORD NULL");
+    server.tell("sql", "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity"
+                       " WHERE usename = 'ann'");
+    load(*store, account);
+    CHECK_THAT(load(*store, account).fault.text,
+               Contains("password authentication failed") && !Contains("secret"));
+    server.tell("sql", "ALTER ROLE ann PASSWORD 'secret'");
+    CHECK(row_after_loss(*store).bytes == "a");
+}
+
+TEST_CASE("a batch that the server has undone for a deadlock is repeated", "[store]")
+{
+    PostgresqlServer const server;
+    auto const store = server.open();
+    load(*store, account);
+    server.tell("sql", "CREATE SEQUENCE attempts; CREATE FUNCTION once() RETURNS trigger AS"
+                       " 'BEGIN IF nextval(''attempts'') = 1 THEN RAISE deadlock_detected; END IF;"
+                       " RETURN NEW; END' LANGUAGE plpgsql; CREATE TRIGGER once BEFORE UPDATE"
+                       " ON janus_grains FOR EACH ROW EXECUTE FUNCTION once()");
+    CHECK(commit(*store, write_of(account, 0, 1, "a")).status == StoreStatus::done);
 }
 
 TEST_CASE("after a failover that forgets, nothing is written on what was lost", "[store]")

@@ -171,6 +171,22 @@ TEMPLATE_TEST_CASE("a value of any size can be appended to and replaced", "[stor
     }
 }
 
+TEMPLATE_TEST_CASE("a value beyond the limit is refused with the way out", "[store]",
+                   SqliteProvider, PostgresqlServer)
+{
+    TestType provider;
+    auto const store = provider.open();
+    StoreKey const key{"t", "k"};
+    std::promise<CommitResult> promise;
+    store->commit(write_of(key, 0, load(*store, key).row.epoch,
+                           std::string(store->traits().max_value + 1, 'x')),
+                  [&](CommitResult result) { promise.set_value(result); });
+    CommitResult const refused = wait_for(promise.get_future());
+    CHECK(refused.status == StoreStatus::unavailable);
+    CHECK_THAT(refused.fault.text, Catch::Contains("Split the grain"));
+    CHECK(commit(*store, write_of(key, 0, 1, "small")).status == StoreStatus::done);
+}
+
 TEMPLATE_TEST_CASE("of many writes on one state one wins", "[store]", MemoryProvider, ModelProvider,
                    SqliteProvider, PostgresqlServer)
 {
@@ -233,13 +249,18 @@ TEMPLATE_TEST_CASE("rows are listed by their keys and by their reminders", "[sto
         commit(*store, write);
     }
     load(*store, {"t", "never stored"});
-    auto const listed = [&](auto call, auto from, std::size_t limit) {
-        return result_of<janus::ListResult>(*store, call, from, limit).keys;
+    auto const listed = [&](StoreKey const& from, std::size_t limit) {
+        return result_of<janus::ListResult>(*store, &Store::list, from, limit).keys;
     };
-    CHECK(listed(&Store::list, StoreKey{}, 2) == Keys{keys[0], keys[1]});
-    CHECK(listed(&Store::list, keys[1], 9) == Keys{keys[1], keys[3], keys[4]});
-    CHECK(listed(&Store::due, 20, 9) == Keys{keys[4], keys[3]});
-    CHECK(listed(&Store::due, 99, 1) == Keys{keys[4]});
+    CHECK(listed(StoreKey{}, 2) == Keys{keys[0], keys[1]});
+    CHECK(listed(keys[1], 9) == Keys{keys[1], keys[3], keys[4]});
+    auto const due = [&](std::int64_t from, std::int64_t until, std::size_t limit) {
+        return result_of<janus::ListResult>(*store, &Store::due, from, until, limit);
+    };
+    CHECK(due(0, 20, 9).keys == Keys{keys[4], keys[3]});
+    CHECK(due(0, 99, 1).keys == Keys{keys[4]});
+    CHECK(due(20, 99, 2).keys == Keys{keys[3], keys[1]});
+    CHECK(due(20, 99, 2).last_due == 30);
 }
 
 TEMPLATE_TEST_CASE("a row that was given away refuses its former owner", "[store]", ModelProvider,

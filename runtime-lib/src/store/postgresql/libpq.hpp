@@ -34,6 +34,7 @@ public:
     decltype(&PQfinish) const finish = find("PQfinish");
     decltype(&PQstatus) const status = find("PQstatus");
     decltype(&PQerrorMessage) const errorMessage = find("PQerrorMessage");
+    decltype(&PQbackendPID) const backendPID = find("PQbackendPID");
     decltype(&PQsocket) const socket = find("PQsocket");
     decltype(&PQsetnonblocking) const setnonblocking = find("PQsetnonblocking");
     decltype(&PQsetNoticeProcessor) const setNoticeProcessor = find("PQsetNoticeProcessor");

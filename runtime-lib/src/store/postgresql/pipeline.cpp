@@ -112,6 +112,11 @@ void Pipeline::check(bool succeeded) const
     }
 }
 
+std::uint64_t Pipeline::announced_backend() const
+{
+    return static_cast<std::uint32_t>(pq().backendPID(connection_.get()));
+}
+
 void Pipeline::prepare(char const* name, char const* sql)
 {
     check(pq().sendPrepare(connection_.get(), name, sql, 0, nullptr) == 1);

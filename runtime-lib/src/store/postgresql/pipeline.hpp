@@ -70,6 +70,9 @@ public:
     // To the first host of the URL that takes writes. All members throw PostgresError.
     explicit Pipeline(std::string const& url);
 
+    // The id of the server's process, as it was said when the connection was made.
+    std::uint64_t announced_backend() const;
+
     void prepare(char const* name, char const* sql);
     void queue(char const* sql, std::initializer_list<Value> values = {});
     void queue_prepared(char const* name, std::initializer_list<Value> values);

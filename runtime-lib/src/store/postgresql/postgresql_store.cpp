@@ -59,7 +59,8 @@ public:
             throw StoreError("cannot use store '" + name() + "': " + why + "\n" + remedy);
         };
         try {
-            if (create_tables(server_.emplace(url)) > postgresql_format) {
+            refuse_swapping(server_.emplace(url), url);
+            if (create_tables(*server_) > postgresql_format) {
                 refuse("it was written by a newer Janus",
                        "It was not changed. Build the program with that Janus.");
             }
@@ -116,13 +117,16 @@ public:
     std::unique_ptr<MemberTable> open_members() override { return open_postgresql_members(url_); }
 
 private:
-    void run(Requests requests) override
+    void run(Requests requests) override { run(requests, 3); }
+
+    void run(Requests requests, int attempts)
     {
         bool is_sent = false;
         try {
             if (!server_ || owner_ != renewed_owner_) {
                 timeline_ = 0;
                 begin_session(server_.emplace(url_), owner_ = renewed_owner_);
+                wait_for_standbys(*server_);
             }
             if (wanted_timeline_ != 0 && timeline_ == 0) {
                 timeline_ = timeline_of(*server_);
@@ -140,6 +144,9 @@ private:
             if (of_row && requests.size() > 1) {
                 run(requests.first(requests.size() / 2));
                 return run(requests.subspan(requests.size() / 2));
+            }
+            if (of_row && error.state.starts_with("40") && attempts > 1) {
+                return run(requests, attempts - 1);
             }
             if (!of_row) {
                 server_.reset(); // another host may have taken over
@@ -238,7 +245,7 @@ private:
         case Call::list:
             return server_->queue_prepared("list", {type, key, request.limit});
         case Call::due:
-            return server_->queue_prepared("due", {reminder, request.limit});
+            return server_->queue_prepared("due", {request.from, reminder, request.limit});
         }
     }
 
@@ -274,8 +281,12 @@ private:
             case Call::release:
                 break;
             case Call::list:
+                request.list_result = keys_in(first);
+                break;
             case Call::due:
                 request.list_result = keys_in(first);
+                request.list_result.last_due = static_cast<std::int64_t>(
+                    first.count() == 0 ? 0 : first.number(2, first.count() - 1));
                 break;
             }
         }

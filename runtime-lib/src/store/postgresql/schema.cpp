@@ -21,8 +21,9 @@ void prepare_statements(Pipeline& server)
         SELECT type, key FROM janus_grains WHERE (type, key) >= ($1, $2) AND bytes IS NOT NULL
         ORDER BY type, key LIMIT $3)");
     server.prepare("due", R"(
-        SELECT type, key FROM janus_grains WHERE next_reminder > 0 AND next_reminder <= $1
-        ORDER BY next_reminder LIMIT $2)");
+        SELECT type, key, next_reminder FROM janus_grains
+        WHERE next_reminder > 0 AND next_reminder BETWEEN $1 AND $2
+        ORDER BY next_reminder LIMIT $3)");
     server.prepare("adopt", R"(
         INSERT INTO janus_grains AS g (type, key, owner) VALUES ($1, $2, $3)
         ON CONFLICT (type, key) DO UPDATE SET owner = $3, epoch = g.epoch + 1
@@ -83,6 +84,23 @@ void prepare_commits(Pipeline& server)
 
 } // namespace
 
+// A pooler makes up the process id that it tells its clients. One that swaps gives a connection
+// that is idle to the next client, or this client another one.
+void refuse_swapping(Pipeline& server, std::string const& url)
+{
+    auto const backend_of = [](Pipeline& client) {
+        client.queue("SELECT pg_backend_pid()");
+        return client.run()[0].number(0);
+    };
+    std::uint64_t const own = backend_of(server);
+    if (own == server.announced_backend()) {
+        return;
+    }
+    if (Pipeline other(url); backend_of(other) == own || backend_of(server) != own) {
+        throw PostgresError("its sessions do not keep their connection", "26000");
+    }
+}
+
 std::uint64_t create_tables(Pipeline& server)
 {
     // Who finds them needs no right to make any.
@@ -109,6 +127,13 @@ std::uint64_t create_tables(Pipeline& server)
     }
     server.queue("SELECT max(version) FROM janus_format");
     return server.run().back().number(0);
+}
+
+// Only a transaction that has written waits for them.
+void wait_for_standbys(Pipeline& server)
+{
+    server.queue("UPDATE janus_format SET version = version");
+    server.run();
 }
 
 // pg_control_checkpoint() still shows the former one for a while after a promotion.

@@ -8,6 +8,8 @@
 
 namespace janus::detail {
 
+// Throws PostgresError behind a pooler in transaction mode, and leaves nothing on its connections.
+void refuse_swapping(Pipeline& server, std::string const& url);
 // Makes the tables if they are missing; gives the format that they have.
 std::uint64_t create_tables(Pipeline& server);
 inline constexpr std::uint64_t postgresql_format = 1;
@@ -25,11 +27,14 @@ std::int64_t process_of(std::uint64_t owner);
 //                          bytes, next reminder
 //   replace_all            the same as arrays, but for the owner; gives the places written, from 1
 //   list                   type, key, limit
-//   due                    until, limit
+//   due                    from, until, limit
 // `adopt` claims what has no living owner. `read` gives owner, etag, epoch, write id, revision,
 // stored at, checksum, bytes (if it is the owner's, or that is 0) and next reminder. Those that
 // write give one row if they did. Throws PostgresError, also for a server that may lose commits.
 void begin_session(Pipeline& server, std::uint64_t owner);
+// Until the synchronous standbys have all that was committed. A commit that was waiting for them
+// when its session ended can be read, though a failover would lose it.
+void wait_for_standbys(Pipeline& server);
 // Rises when a standby is promoted, which ends every connection.
 std::uint64_t timeline_of(Pipeline& server);
 

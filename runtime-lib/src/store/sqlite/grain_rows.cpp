@@ -17,6 +17,7 @@ ListResult keys_of(SqliteStatement& statement)
     ListResult found{StoreStatus::done};
     while (statement.step()) {
         found.keys.push_back({statement.bytes(0), statement.bytes(1)});
+        found.last_due = statement.number(2);
     }
     statement.reset();
     return found;
@@ -54,10 +55,11 @@ GrainRows::GrainRows(StoreFile& file)
               "SELECT rowid FROM pieces WHERE type = ?1 AND key = ?2 ORDER BY etag"),
       add_piece_(file.connection(), "INSERT INTO pieces VALUES (?1, ?2, ?3, ?4)"),
       drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2"),
-      list_(file.connection(), "SELECT type, key FROM grains WHERE (type, key) >= (?1, ?2)"
+      list_(file.connection(), "SELECT type, key, 0 FROM grains WHERE (type, key) >= (?1, ?2)"
                                " AND bytes IS NOT NULL ORDER BY type, key LIMIT ?3"),
-      due_(file.connection(), "SELECT type, key FROM grains WHERE next_reminder > 0"
-                              " AND next_reminder <= ?1 ORDER BY next_reminder LIMIT ?2")
+      due_(file.connection(),
+           "SELECT type, key, next_reminder FROM grains WHERE next_reminder > 0"
+           " AND next_reminder BETWEEN ?1 AND ?2 ORDER BY next_reminder LIMIT ?3")
 {}
 
 LoadResult GrainRows::load(StoreKey const& key)
@@ -97,9 +99,9 @@ ListResult GrainRows::list(StoreKey const& from, std::uint64_t limit)
     return keys_of(bind_key(list_, from).bind(3, limit));
 }
 
-ListResult GrainRows::due(std::int64_t until, std::uint64_t limit)
+ListResult GrainRows::due(std::int64_t from, std::int64_t until, std::uint64_t limit)
 {
-    return keys_of(due_.bind(1, until).bind(2, limit));
+    return keys_of(due_.bind(1, from).bind(2, until).bind(3, limit));
 }
 
 bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece)

@@ -21,7 +21,7 @@ public:
     StoreRow locate(StoreKey const& key);
     LoadResult claim(StoreClaim const& claim);
     ListResult list(StoreKey const& from, std::uint64_t limit);
-    ListResult due(std::int64_t until, std::uint64_t limit);
+    ListResult due(std::int64_t from, std::int64_t until, std::uint64_t limit);
     // Reads the row and makes this process the owner, unless another one is and lives.
     LoadResult load(StoreKey const& key);
     CommitResult write(StoreWrite const& write);

@@ -121,7 +121,8 @@ void SqliteStore::run_one(Request& request)
         request.list_result = rows_.list(write.key, request.limit);
         break;
     case Call::due:
-        request.list_result = rows_.due(write.next_reminder, request.limit);
+        request.list_result =
+            rows_.due(static_cast<std::int64_t>(request.from), write.next_reminder, request.limit);
         break;
     }
 }

@@ -77,7 +77,9 @@ public:
     std::string const& reason() const { return reason_; }
     // True if a field was met that this program does not know.
     bool saw_unknown() const { return saw_unknown_; }
-    // Such a field beside one of the program that is not stored: it may have got another name.
+    // The first one that the program has and the bytes have not, with its place; or empty.
+    std::string const& absent_field() const { return absent_field_; }
+    // An unknown field beside one of the program that is not stored: it may have got another name.
     struct Rename {
         std::string place;     // of the struct, empty for the state itself
         std::string_view name; // that is not stored
@@ -144,6 +146,7 @@ private:
     Frame frame_;
     Step const* step_ = nullptr;
     std::string reason_;
+    std::string absent_field_;
     Option<Rename> rename_;
     int depth_ = 0;
     bool failed_ = false;

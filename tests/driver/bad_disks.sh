@@ -1,0 +1,62 @@
+#!/usr/bin/env bash
+# A store that is cut off, on a network, on a disk that is full or read-only.
+set -uo pipefail
+if [[ -z ${own_mounts:-} ]] && unshare -rm true 2>/dev/null; then
+    own_mounts=yes exec unshare -rm bash "$0" "$@"
+fi
+. "$(dirname "$0")/expect.sh"
+export JANUS_CACHE_DIR=$work/cache
+
+cat >heap.jan <<'TEXT'
+message HeapMsg { Add(Reply[i64]) }
+grain Heap(number: i64) implements HeapMsg do
+    var lines: [String]
+    receive do
+        | Add(reply) => do
+            lines.push("x".repeat(10000))
+            reply.send(lines.len)
+        end
+    end
+end
+func main() -> !void do
+    if args() == ["overflow"] do
+        var stored := 0
+        while Heap(0).ask(.Add).is_ok() do stored += 1 end
+        fs.remove("disk/ballast")?
+        println(Heap(0).ask(.Add)? - stored)
+    else do
+        for number in 0..<50 do Heap(number).ask(.Add)? end
+    end
+end
+TEXT
+run run heap.jan --store whole.db
+expect_code 0
+
+head -c 100000 whole.db >short.db
+run run heap.jan --store short.db
+expect_code 2 "the file is damaged" "Restore it from a backup"
+head -c 100000 whole.db | cmp - short.db || fail "the damaged file was changed"
+
+g++ -shared -fPIC -o nfs.so -x c++ - <<'TEXT'
+#include <sys/vfs.h>
+int statfs(char const*, struct statfs* facts) noexcept { facts->f_type = 0x6969; return 0; }
+TEXT
+LD_PRELOAD=$work/nfs.so run state ls --store whole.db
+expect_code 2 "network file system" "local disk"
+
+mkdir disk
+if [[ -z ${own_mounts:-} ]] || ! mount -t tmpfs -o size=3m none disk; then
+    echo "no disk of its own may be mounted here, so none is filled"
+    finish
+fi
+head -c 2500000 /dev/zero >disk/ballast
+run run heap.jan --store disk/heap.db -- overflow
+expect_code 0 "the disk is full" "Free some space"
+expect_output 1
+
+mount -o remount,ro,bind disk
+run run heap.jan --store disk/heap.db
+expect_code 2 "disk/heap.db" "Read-only file system"
+umount disk
+
+finish

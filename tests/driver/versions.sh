@@ -1,0 +1,71 @@
+#!/usr/bin/env bash
+# Versions of one program take turns on a store: a higher revision and back, another name.
+set -uo pipefail
+. "$(dirname "$0")/expect.sh"
+export JANUS_CACHE_DIR=$work/cache JANUS_STORE=club.db
+
+version() { # FOLDER ANNOTATIONS GRAIN FIELD MORE
+    mkdir "$1"
+    cat >"$1/club.jan" <<TEXT
+message CardMsg { Add(Reply[i64]), Forget }
+$2
+grain $3(name: String) implements CardMsg with Storage do
+    var $4: i64 := 0
+    $5
+    receive do
+        | Add(reply) => do
+            $4 += 1
+            reply.send($4)
+        end
+        | Forget => erase()
+    end
+end
+func main() -> !void do
+    match args() do
+        ["add", name] => println($3(name).ask(.Add)?)
+        ["forget", name] => $3(name).ask(.Forget)?
+        _ => println($3.all(limit: 3)?, $3.all(after: "c")?)
+    end
+end
+TEXT
+}
+expect_run() { # FOLDER OUTPUT ARGUMENTS...
+    run run "$1/club.jan" -- "${@:3}"
+    expect_output "$2"
+}
+version first '' Card coins ''
+version bonus '@revision(2)' Card coins 'migrate from 1 to 2 do coins = 100 + old.coins end'
+version points '@revision(2)' Card points 'migrate from 1 to 2 do points = old.coins end'
+version renamed '@was("club.Card")' Pass coins ''
+
+# A step runs once, also if the former version writes in between.
+expect_run first 1 add a
+expect_run bonus 102 add a
+expect_run first 103 add a
+expect_run bonus 104 add a
+
+# What a step has taken away does not begin anew.
+expect_run first 1 add b
+expect_run points 2 add b
+expect_run first '' add b
+expect_code 1 'is of revision 2, which has no `coins`'
+expect_run points 3 add b
+run schema diff first/club.jan points/club.jan
+grep -q "the old version refuses" output || fail "$called is silent about a rollback: $(cat output)"
+
+# Grains are listed under whichever name they are stored, and stay erased.
+export JANUS_STORE=names.db
+for name in a c d e; do expect_run first 1 add $name; done
+expect_run renamed 1 add b
+expect_run renamed 2 add d
+expect_run renamed '' forget a
+expect_run renamed '["b", "c", "d"]["d", "e"]'
+run state dump
+cp output dump
+export JANUS_STORE=copy.db
+run state restore dump
+expect_run renamed '["b", "c", "d"]["d", "e"]'
+expect_run renamed 1 add a
+expect_run renamed 3 add d
+
+finish
