@@ -134,6 +134,7 @@ private:
     void share_free_cells(Worker& worker, std::uint32_t kept) noexcept;
     void run_turns(Worker& worker) override;
     void went_idle() noexcept override;
+    bool awaits_threads() const noexcept override { return pending_.load() != 0; }
     bool no_cell_is_busy() noexcept;
     // False if nobody waited.
     bool wake_run_waiters() noexcept;

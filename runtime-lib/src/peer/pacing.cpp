@@ -29,17 +29,13 @@ void Pacing::poll(Cell& cell, Session& session)
 {
     Runtime& runtime = *cell.runtime;
     Worker* const worker = this_thread().worker;
-    if (worker == nullptr || !worker->is_empty() || (to_skip_ != 0 && to_skip_-- != 0)) {
+    if (worker == nullptr || !worker->is_empty()) {
         return;
     }
-    std::int64_t const limit = runtime.elapsed_nanoseconds() + 80'000;
-    bool const has_come = session.poll([&] {
-        give_way_to_threads();
-        return cell.signals.load() == nullptr && !runtime.has_shared() &&
-               runtime.elapsed_nanoseconds() < limit;
+    polling_.with([&](auto has_time) {
+        return session.poll(
+            [&] { return has_time() && cell.signals.load() == nullptr && !runtime.has_shared(); });
     });
-    misses_ = has_come && runtime.elapsed_nanoseconds() < limit ? 0 : std::min(misses_ + 1, 8U);
-    to_skip_ = (1U << misses_) / 4;
 }
 
 } // namespace janus::detail

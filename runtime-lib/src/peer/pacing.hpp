@@ -4,6 +4,7 @@
 
 #include "message/runtime.hpp"
 #include "peer/session.hpp"
+#include "seams/busy_poll.hpp"
 
 namespace janus::detail {
 
@@ -18,9 +19,7 @@ public:
 
 private:
     std::int64_t written_ = 0; // nanoseconds
-    // Over a longer way it never does, and is tried ever more rarely.
-    std::uint32_t misses_ = 0;
-    std::uint32_t to_skip_ = 0;
+    BusyPoll polling_;
 };
 
 } // namespace janus::detail

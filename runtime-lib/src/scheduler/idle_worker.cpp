@@ -62,6 +62,7 @@ Runnable* Scheduler::find_work(Worker& worker)
     worker.running.store(nullptr, std::memory_order_relaxed);
     if (active_.fetch_sub(1, std::memory_order_seq_cst) == 1) {
         went_idle();
+        poll_shared(worker);
     }
     Watch state;
     state.shared_empty = elapsed_nanoseconds();
@@ -79,6 +80,19 @@ Runnable* Scheduler::find_work(Worker& worker)
     }
     worker.called_watcher = false;
     return found;
+}
+
+// The last worker to run out of work: another thread may be about to answer.
+void Scheduler::poll_shared(Worker& worker) noexcept
+{
+    if (!awaits_threads() || !worker.is_empty() || is_polled_.exchange(true)) {
+        return;
+    }
+    polling_.until([this] { return has_shared(); });
+    is_polled_ = false;
+    if (shared_count_.load(std::memory_order_seq_cst) > 1) {
+        work_.wake_one();
+    }
 }
 
 Runnable* Scheduler::watch(Worker& worker, Watch& state)

@@ -117,7 +117,7 @@ void Scheduler::push_shared(Runnable& runnable) noexcept
         shared_last_ = &runnable;
         shared_count_.fetch_add(1, std::memory_order_seq_cst);
     }
-    if (sleepers_.load(std::memory_order_seq_cst) > 0) {
+    if (sleepers_.load(std::memory_order_seq_cst) > 0 && !is_polled_) {
         work_.wake_one();
     }
 }

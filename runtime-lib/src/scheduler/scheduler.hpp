@@ -18,6 +18,7 @@
 #include "scheduler/turn_watch.hpp"
 #include "scheduler/worker.hpp"
 #include "scheduler/worker_list.hpp"
+#include "seams/busy_poll.hpp"
 #include "seams/limited_warnings.hpp"
 #include "seams/lock.hpp"
 #include "seams/real_world.hpp"
@@ -119,6 +120,8 @@ protected:
     virtual void run_turns(Worker& worker) = 0;
     // No worker has anything to do. On the thread of the one that had.
     virtual void went_idle() noexcept = 0;
+    // Something is under way elsewhere that will make work, such as a commit.
+    virtual bool awaits_threads() const noexcept = 0;
 
     bool has_work() const noexcept
     {
@@ -132,6 +135,7 @@ private:
     void run_worker(Worker& worker);
     void end_worker(Worker& worker) noexcept;
     Runnable* find_work(Worker& worker);
+    void poll_shared(Worker& worker) noexcept;
     Runnable* watch(Worker& worker, struct Watch& state);
     Runnable* steal_on_trial(Worker& worker, struct Watch& state, StealTrial::Sample now) noexcept;
     Runnable* steal_eagerly(Worker& worker, std::int64_t until) noexcept;
@@ -163,6 +167,8 @@ private:
     EventCount work_;
     std::atomic<std::uint32_t> sleepers_{0};
     std::atomic<std::uint32_t> active_{0};
+    std::atomic<bool> is_polled_{false}; // the shared queue, so nobody need be woken
+    BusyPoll polling_;
     std::atomic<bool> watched_{false};
     std::atomic<bool> stopping_{false};
 

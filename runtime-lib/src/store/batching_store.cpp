@@ -72,8 +72,8 @@ void BatchingStore::enqueue(Request&& request)
     {
         LockGuard const guard(lock_);
         queue_.push_back(std::move(request));
-        if (queue_.size() > 1) {
-            return; // the thread has been told, and that is a system call
+        if (has_queued_.exchange(true) || is_polling_) {
+            return; // the thread knows, and telling it is a system call
         }
     }
     worker_->notify();
@@ -84,6 +84,7 @@ bool BatchingStore::run_once()
     {
         LockGuard const guard(lock_);
         running_.swap(queue_);
+        has_queued_ = false;
     }
     if (running_.empty()) {
         return false;
@@ -98,6 +99,9 @@ bool BatchingStore::run_once()
     if (running_.capacity() > 4 * max_batch) {
         running_.shrink_to_fit();
     }
+    is_polling_ = true; // who has been answered often asks again at once
+    polling_.until([this] { return has_queued_.load(); });
+    is_polling_ = false;
     return true;
 }
 

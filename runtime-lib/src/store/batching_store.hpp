@@ -9,6 +9,7 @@
 
 #include <janus/store.hpp>
 
+#include "seams/busy_poll.hpp"
 #include "seams/lock.hpp"
 #include "seams/work_thread.hpp"
 
@@ -72,6 +73,9 @@ private:
     Lock lock_;
     std::vector<Request> queue_;
     std::vector<Request> running_; // they change places, and keep their memory
+    std::atomic<bool> has_queued_{false};
+    std::atomic<bool> is_polling_{false};
+    BusyPoll polling_;
     std::optional<WorkThread> thread_;
     WorkThread* worker_ = nullptr; // the same; still good while it finishes what was asked
 };

@@ -1,0 +1,48 @@
+#pragma once
+// BusyPoll: a thread looks for some microseconds before it sleeps, since waking it may take longer
+// than what it waits for. Where that is in vain it looks ever more rarely. One thread at a time.
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+
+#include "seams/threads.hpp"
+
+namespace janus::detail {
+
+class BusyPoll {
+public:
+    // `poll(goes_on)` looks until that is false, and says whether it has found something.
+    template <class Poll> bool with(Poll poll)
+    {
+        if (to_skip_ != 0) {
+            --to_skip_;
+            return false;
+        }
+        auto const limit = Clock::now() + std::chrono::microseconds(80);
+        bool const has_found = poll([limit] {
+            give_way_to_threads();
+            return Clock::now() < limit;
+        });
+        misses_ = has_found && Clock::now() < limit ? 0 : std::min(misses_ + 1, 8U);
+        to_skip_ = (1U << misses_) / 4;
+        return has_found;
+    }
+
+    template <class Condition> bool until(Condition holds)
+    {
+        return with([&](auto goes_on) {
+            while (!holds() && goes_on()) {
+            }
+            return holds();
+        });
+    }
+
+private:
+    using Clock = std::chrono::steady_clock;
+
+    std::uint32_t misses_ = 0;
+    std::uint32_t to_skip_ = 0;
+};
+
+} // namespace janus::detail
