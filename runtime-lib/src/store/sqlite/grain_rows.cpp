@@ -186,7 +186,10 @@ StoreRow GrainRows::read_without_pieces(StoreKey const& key)
 
 StoreRow GrainRows::with_pieces(StoreKey const& key, StoreRow row)
 {
-    for (bind_key(pieces_, key); row.has_state && pieces_.step();) {
+    if (!row.has_state || !row.bytes.empty()) { // the bytes are either here or there
+        return row;
+    }
+    for (bind_key(pieces_, key); pieces_.step();) {
         file_.connection().read_blob("pieces", "bytes", pieces_.number(0), row.bytes);
     }
     pieces_.reset();
