@@ -70,7 +70,7 @@ public:
     // Allocators are accepted and ignored.
     template <class Allocator> static List with_allocator(Allocator const&) { return {}; }
 
-    std::int64_t len() const { return static_cast<std::int64_t>(elements_.size()); }
+    std::int64_t len() const { return detail::signed_of(elements_.size()); }
     std::int64_t length() const { return len(); }
     bool is_empty() const { return elements_.size() == 0; }
     T const* begin() const { return elements_.data(); }

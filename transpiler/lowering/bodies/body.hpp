@@ -363,12 +363,15 @@ private:
         Stmts hoists;
         std::vector<cpp::Expr> proofs; // none: it is not versioned
         std::string in_bounds;
-        std::vector<std::string> captures; // none: it is not outlined
+        std::vector<std::string> captures;                   // none: it is not outlined
+        std::map<semantics::Local const*, cpp::Expr> copied; // with their names outside of it
+        Stmts write_backs;
     };
     bool is_cut_into_strips(semantics::Stmt& loop) const;
     /// Between the operand of a loop and its body; `add_loop` ends it.
     TightLoop open_loop(semantics::Stmt& loop, std::optional<cpp::Expr> positions = {});
     Stmts hoist(Computation const& round, bool also_to_read);
+    void keep_in_registers(semantics::Expr& part, Computation const& round, TightLoop& tight);
     void prove_bounds(semantics::For& loop, Computation const& round, cpp::Expr const& positions,
                       TightLoop& tight);
     cpp::Expr hoisted_element(semantics::Index const& element, std::string access, cpp::Expr at);

@@ -160,6 +160,10 @@ void Body::deferred_region(Defer& deferred, std::span<Stmt* const> rest, Expr* l
 {
     for (Let* evaluated : deferred.evaluated)
         let(*evaluated);
+    for (Local const* used : mentions_in(*deferred.body).used) {
+        if (is_numeric(used->type)) // a tight loop must not keep it to itself
+            deferred_.insert(used);
+    }
     bool const valued = last && target.kind == Target::Kind::declare && !is_void(last->type);
     Target const inner = valued ? declare_first(target) : target;
     open_region();

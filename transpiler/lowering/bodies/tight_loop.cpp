@@ -91,16 +91,31 @@ Body::TightLoop Body::open_loop(Stmt& loop, std::optional<cpp::Expr> positions)
     if (!shape_.coroutine || round->leaves || (tight.strips.empty() && tight.hoists.empty()))
         return tight;
     tight.captures.push_back("&");
-    // Copies, which no write to an element can change.
-    for (Local const* local :
-         mentions_in(head ? *as<For>(loop).body : *as<While>(loop).body).used) {
-        bool const is_steady = round->variables.contains(local) && is_numeric(local->type) &&
-                               !local->mutable_ && !local->assigned && !local->shared_cell &&
-                               !local->reference && local->kind <= LocalKind::parameter;
-        if (is_steady && locals_[local].kind == cpp::ExprKind::name)
-            tight.captures.push_back(locals_[local].text + " = " + locals_[local].text);
-    }
+    keep_in_registers(head ? *as<For>(loop).body : *as<While>(loop).body, *round, tight);
+    if (!head && as<While>(loop).condition)
+        keep_in_registers(*as<While>(loop).condition, *round, tight);
     return tight;
+}
+
+/// Numbers that only this function reaches are copied, so that no write to an element can change
+/// them. Those that the loop changes go back at its end (scalar promotion), which a panic skips.
+void Body::keep_in_registers(Expr& part, Computation const& round, TightLoop& tight)
+{
+    for (Local const* local : mentions_in(part).used) {
+        cpp::Expr const outside = locals_.contains(local) ? locals_[local] : cpp::Expr();
+        if (!round.variables.contains(local) || !is_numeric(local->type) || local->shared_cell ||
+            local->reference || local->self || local->kind > LocalKind::parameter ||
+            outside.kind != cpp::ExprKind::name || !tight.copied.emplace(local, outside).second)
+            continue;
+        if (!round.variables.at(local).is_written) {
+            tight.captures.push_back(outside.text + " = " + outside.text);
+        } else if (!tight.strips.empty() && !deferred_.contains(local)) {
+            std::string const name = names_.make_in_front(outside.text + "_here");
+            tight.hoists.push_back(cpp::declare(module_.spell(local->type), name, outside));
+            locals_[local] = cpp::name(name);
+            tight.write_backs.push_back(cpp::assign(outside, locals_[local]));
+        }
+    }
 }
 
 Body::Stmts Body::hoist(Computation const& round, bool also_to_read)
@@ -171,6 +186,8 @@ void Body::add_loop(cpp::Stmt made, TightLoop tight)
     std::string const proved = tight.proofs.empty() ? "" : names_.make_in_front("proved");
     names_.close();
     hoisted_.clear();
+    for (auto& [local, outside] : tight.copied)
+        locals_[local] = std::move(outside);
     if (tight.strips.empty() && tight.hoists.empty())
         return add(std::move(made));
     cpp::Stmt outer = cpp::statement(cpp::StmtKind::block);
@@ -193,6 +210,7 @@ void Body::add_loop(cpp::Stmt made, TightLoop tight)
     }
     Stmts inside = std::move(tight.hoists);
     inside.push_back(std::move(made));
+    std::ranges::move(tight.write_backs, std::back_inserter(inside));
     if (!tight.captures.empty()) {
         cpp::Lambda lambda;
         lambda.captures = std::move(tight.captures);

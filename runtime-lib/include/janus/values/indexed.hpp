@@ -55,7 +55,7 @@ template <class Items> auto enumerated(Items const& items)
     auto const view = indexed(items);
     using Pair = std::tuple<std::int64_t, decltype(view.nth(0))>;
     auto const nth = [of = view.nth](detail::Length at) {
-        return Pair(static_cast<std::int64_t>(at), of(at));
+        return Pair(detail::signed_of(at), of(at));
     };
     return Indexed{view.length, nth};
 }

@@ -21,6 +21,16 @@ namespace janus::detail {
 // would read the lengths again.
 using Length = unsigned long long;
 
+// A length or a position as a number. Told that it is not negative, compilers drop tests for
+// overflow in `xs.len - i`.
+[[gnu::always_inline]] inline std::int64_t signed_of(Length length) noexcept
+{
+    if (length > PTRDIFF_MAX / 2) {
+        __builtin_unreachable();
+    }
+    return static_cast<std::int64_t>(length);
+}
+
 struct ArrayHeader {
     // Set in `count` while there is a journal. The array then looks shared, so each change takes
     // the slow way, and other arrays pay nothing for journals.

@@ -14,9 +14,9 @@
 namespace janus {
 
 // Runs a loop apart from its coroutine, all of whose variables g++ keeps in memory.
-template <class Loop> [[gnu::noinline, gnu::flatten]] void outlined(Loop loop)
+template <class Loop> [[gnu::noinline, gnu::flatten]] void outlined(Loop const& loop)
 {
-    loop();
+    Loop{loop}(); // a copy in registers; one on the stack would be read before it is all written
 }
 
 // The rounds of a `while`.
