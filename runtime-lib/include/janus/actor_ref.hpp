@@ -131,6 +131,7 @@ private:
         // The waiting end, the sending copies and, where the reply may go before the message is
         // done, who handles it.
         detail::begin_sending(slot, HasReplyField<Case> ? 3 : 2);
+        slot.is_asked = true;
         if constexpr (HasReplyField<Case>) {
             Case request(std::forward<P>(payload));
             request.*reply_field<Case>::pointer = detail::ReplyOf<Case>::adopt(&slot);

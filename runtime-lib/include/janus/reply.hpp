@@ -87,13 +87,16 @@ public:
         answer(detail::to_ask_error(std::forward<E>(error)));
     }
 
-    // A constant binding (`if let Some(reply) = kept`) answers through a copy.
-    void send() const requires std::is_void_v<T> { Reply{*this}.send(); }
-    void ok() const requires std::is_void_v<T> { Reply{*this}.ok(); }
+    // A constant binding (`if let Some(reply) = kept`) answers, and stays as it is.
+    void send() const requires std::is_void_v<T> { publish(Unit{}); }
+    void ok() const requires std::is_void_v<T> { publish(Unit{}); }
     template <class U>
         requires(!std::is_void_v<T> && std::is_convertible_v<U&&, Value>)
-    void send(U&& value) const { Reply{*this}.send(std::forward<U>(value)); }
-    template <class E> void fail(E&& error) const { Reply{*this}.fail(std::forward<E>(error)); }
+    void send(U&& value) const { publish(static_cast<Value>(std::forward<U>(value))); }
+    template <class E> void fail(E&& error) const
+    {
+        publish(detail::to_ask_error(std::forward<E>(error)));
+    }
 
     String to_text() const { return String("Reply"); }
 
@@ -122,23 +125,29 @@ private:
         return static_cast<Slot*>(base);
     }
 
-    template <class U> void answer(U&& value)
+    // False if nobody is left to answer.
+    template <class U> bool publish(U&& value) const
     {
         if (!has_slot()) {
             if (bits_ == already_sent) {
                 detail::warn_of_second_answer(nullptr);
             }
-            return;
+            return false;
         }
         Slot& target = *slot();
         if (!detail::begin_answer(target)) {
             detail::warn_of_second_answer(&target);
-            return;
+            return false;
         }
         target.result.emplace(std::forward<U>(value));
         detail::publish_answer(target);
-        if ((bits_ & waiting_end) == 0) {
-            detail::drop_sender(target);
+        return true;
+    }
+
+    template <class U> void answer(U&& value)
+    {
+        if (publish(std::forward<U>(value)) && (bits_ & waiting_end) == 0) {
+            detail::drop_sender(*slot());
             bits_ = already_sent;
         }
     }

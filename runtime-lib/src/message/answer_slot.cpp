@@ -71,7 +71,8 @@ bool ends_as_told(Cell const* cell) noexcept
 
 void drop_sender(AnswerSlot& slot) noexcept
 {
-    if (slot.senders.fetch_sub(1, std::memory_order_acq_rel) != 1) {
+    bool const is_alone = slot.is_asked && slot.senders.load(std::memory_order_acquire) == 1;
+    if (!is_alone && slot.senders.fetch_sub(1, std::memory_order_acq_rel) != 1) {
         return;
     }
     if (slot.state.load(std::memory_order_relaxed) == AnswerSlot::open) {
@@ -131,13 +132,15 @@ std::int64_t request_deadline(Cell const& cell, Duration timeout) noexcept
     return std::min(own, request_slot(cell.request)->deadline);
 }
 
-bool may_put_off_timer(Cell& cell, std::int64_t deadline) noexcept
+bool may_put_off_timer(AnswerSlot const& slot, std::int64_t deadline) noexcept
 {
+    Cell& cell = *slot.waiter;
     Worker* const worker = this_thread().worker;
     // A grain may wait for a commit first, and would then not look twice.
     bool const is_grain = cell.owner.load(std::memory_order_relaxed) == Owner::grain;
     if (worker == nullptr || is_grain ||
-        deadline - cell.runtime->coarse_milliseconds() < long_wait.millis() / 2) {
+        (!slot.is_patient &&
+         deadline - cell.runtime->coarse_milliseconds() < long_wait.millis() / 2)) {
         return false;
     }
     return worker->put_off_timer(cell);

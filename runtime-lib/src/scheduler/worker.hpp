@@ -51,6 +51,7 @@ struct alignas(128) Worker {
     std::atomic<Trouble> trouble{Trouble::none};
     std::atomic<bool> ended{false}; // the thread runs no more turns
     Lock taking;
+    std::uint64_t dice = 0; // for fair choices in its turns
     TimerWheel timers;
     alignas(128) std::atomic<std::uint32_t> head{0};
     alignas(128) std::atomic<std::uint32_t> tail{0};

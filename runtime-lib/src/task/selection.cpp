@@ -6,6 +6,7 @@
 #include <janus/select.hpp>
 
 #include "message/runtime.hpp"
+#include "scheduler/this_thread.hpp"
 
 namespace janus {
 
@@ -54,7 +55,17 @@ private:
 
 std::size_t any_of_them(Cell& cell, std::size_t count) noexcept
 {
-    return count < 2 ? 0 : (cell.runtime->random().next() >> 32) * count >> 32;
+    if (count < 2) {
+        return 0;
+    }
+    Worker* const worker = this_thread().worker;
+    if (worker == nullptr) {
+        return (cell.runtime->random().next() >> 32) * count >> 32;
+    }
+    // The node's numbers would cost an atomic step. Knuth's MMIX generator.
+    std::uint64_t& dice = worker->dice;
+    dice = (dice != 0 ? dice : cell.runtime->random().next()) * 6364136223846793005U + 1;
+    return (dice >> 32) * count >> 32;
 }
 
 } // namespace

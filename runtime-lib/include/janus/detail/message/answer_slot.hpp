@@ -52,6 +52,9 @@ struct AnswerSlot : Pooled {
     AnswerSlot* parent = nullptr;        // the request during which this one was made
     std::atomic<Cell*> handler{nullptr}; // the actor that asks others because of it
     std::atomic<bool> abandoned{false};
+    // Only a sending copy makes another one, so the last is alone. Not so for `Reply::create`.
+    bool is_asked = false;
+    bool is_patient = false; // its deadline was distant when it was made
 
     bool is_answered() const noexcept { return state.load(std::memory_order_acquire) == answered; }
     // The waiting end has given up.

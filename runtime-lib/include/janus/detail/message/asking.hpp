@@ -26,7 +26,7 @@ std::int64_t request_deadline(Cell const& cell, Duration timeout) noexcept;
 
 // The deadline is distant: the worker will look again before it is near, so the timer need not be
 // armed yet. The usual ask is answered long before.
-bool may_put_off_timer(Cell& cell, std::int64_t deadline) noexcept;
+bool may_put_off_timer(AnswerSlot const& slot, std::int64_t deadline) noexcept;
 
 bool has_passed(Cell const& cell, std::int64_t deadline) noexcept;
 
@@ -35,6 +35,7 @@ template <class T> AnswerOf<T>* open_slot(Cell& waiter, Duration timeout)
     auto* slot = new AnswerOf<T>;
     wait_with(*slot, waiter);
     slot->deadline = request_deadline(waiter, timeout);
+    slot->is_patient = waiter.request == 0 && timeout >= default_ask_timeout;
     return slot;
 }
 
@@ -85,7 +86,7 @@ public:
     void await_suspend(std::coroutine_handle<> caller) noexcept
     {
         detail::Cell& cell = *slot_->waiter;
-        puts_off_ = detail::may_put_off_timer(cell, deadline_);
+        puts_off_ = detail::may_put_off_timer(*slot_, deadline_);
         if (!puts_off_) {
             detail::arm(timer_, cell, deadline_);
         }
