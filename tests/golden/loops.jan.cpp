@@ -72,6 +72,19 @@ janus::Task<> Grid::on_Add(janus::List<std::int64_t> row)
             });
         }
     }
+    std::int64_t sum = 0;
+    for (auto strips = janus::Strips(turn, row);
+         strips.remain();) {
+        co_await turn;
+        janus::outlined([&]() {
+            std::int64_t sum_here = sum;
+            for (std::int64_t const x : strips.next()) {
+                sum_here = janus::add(sum_here, x);
+            }
+            sum = sum_here;
+        });
+    }
+    cells[0][0] = sum;
     // Its rounds are not brief.
     janus::List<janus::List<std::int64_t>> const items = cells;
     for (janus::List<std::int64_t> const& line : items) {

@@ -17,8 +17,9 @@ template <class Key> void store_one(std::string const& path, std::string const& 
     auto const store = janus::open_sqlite_store(path);
     janus::StoreKey const row{type, *janus::encode(std::tuple<Key>(std::move(key)))};
     store_calls::load(*store, row);
-    REQUIRE(store_calls::commit(*store, store_calls::write_of(row, 0, 1, "")).status ==
-            janus::StoreStatus::done);
+    janus::StoreWrite write = store_calls::write_of(row, 0, 1, "");
+    write.revision = 1;
+    REQUIRE(store_calls::commit(*store, write).status == janus::StoreStatus::done);
 }
 
 // What a program says when it opens the store.
