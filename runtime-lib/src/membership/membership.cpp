@@ -159,6 +159,14 @@ void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t 
         say(LogLevel::warning, result.warning);
     }
     std::uint64_t const counter = heartbeats_.counter_of(self_);
+    // A failover may bring back a member whose heartbeat is then deleted: it is silent all the
+    // same.
+    for (Member const& member : found->members) {
+        if (member.is_live() &&
+            std::ranges::count(result.heartbeats, member.id, &Heartbeat::node) == 0) {
+            result.heartbeats.push_back({.node = member.id});
+        }
+    }
     heartbeats_.observe(std::move(result.heartbeats), now(), sent - contact_ > 3 * beat_period);
     bool const has_forgotten =
         result.version < version_ || (result.timeline != timeline_ && !found->follows(roster_)) ||

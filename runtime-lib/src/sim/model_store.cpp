@@ -53,7 +53,15 @@ public:
     void locate(StoreKey key, Loaded done) override { read(key, done); }
     void commit(StoreWrite write, Committed done) override
     {
-        is_cut() ? done({.fault = {no_answer}}) : store_->commit(write, done);
+        if (is_cut()) {
+            return done({.fault = {no_answer}});
+        }
+        store_->commit(write, [&](CommitResult result) {
+            if (result.status == StoreStatus::done && !write.restores) {
+                model_.check_chain(write, owner());
+            }
+            done(std::move(result));
+        });
     }
     void claim(StoreClaim claim, Loaded done) override
     {
@@ -119,6 +127,19 @@ void ModelStore::delete_the_dead()
     std::erase_if(heartbeats_, [this](auto const& one) { return !roster_.is_live(one.first); });
     document_ = roster_.document();
     ++version_;
+}
+
+// Only a node that has ended, or begun anew, cannot write back what a standby lacks.
+void ModelStore::check_chain(StoreWrite const& write, NodeId writer)
+{
+    LastWrite const last = std::exchange(last_writes_[write.key],
+                                         {write.expect_etag + 1, write.epoch, writer, server_});
+    if (last.server == server_ && write.epoch < last.epoch) {
+        violated("the epoch of a row has fallen");
+    }
+    if (write.expect_etag < last.etag && (last.server == server_ || roster_.is_live(last.writer))) {
+        violated("an acknowledged write is overwritten");
+    }
 }
 
 TableResult ModelStore::run(TableRequest const& request)

@@ -1,6 +1,7 @@
 #pragma once
 // ModelStore: the rows and the table of members that the nodes of a simulated world share. It can
-// be cut off from any of them, and checks that no row is taken from a member. One thread uses it.
+// be cut off from any of them, and checks that no row is taken from a member and that the
+// writes of each form one chain. One thread uses it.
 
 #include <set>
 
@@ -29,6 +30,7 @@ public:
     std::map<StoreKey, StoreRow>& rows() { return rows_.all(); }
     // As an operator might.
     void delete_the_dead();
+    void delete_heartbeats() { heartbeats_.clear(); }
     Roster const& roster() const noexcept { return roster_; }
 
     // Both are set before the first call.
@@ -42,11 +44,20 @@ private:
     class Rows;
     class Table;
 
+    struct LastWrite {
+        std::uint64_t etag = 0;
+        std::uint64_t epoch = 0;
+        NodeId writer = 0;
+        std::uint64_t server = 0;
+    };
+
+    void check_chain(StoreWrite const& write, NodeId writer);
     TableResult run(TableRequest const& request);
 
     Timeline& timeline_;
     SeededRandom random_;
     MemoryRows rows_;
+    std::map<StoreKey, LastWrite> last_writes_; // which no failover takes back
     std::set<std::size_t> cut_;
     Roster roster_;
     std::string document_;

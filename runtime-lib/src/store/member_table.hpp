@@ -30,7 +30,7 @@ struct Heartbeat {
     std::uint64_t counter = 0;
     std::int64_t age = 0;   // in milliseconds, by the engine's clock
     bool has_ended = false; // the engine has proof that its process is gone
-    std::string report;
+    std::string report = {};
 };
 
 // The table afterwards.

@@ -71,6 +71,30 @@ TEST_CASE("a member that the standby never knew still writes back", "[cluster]")
     CHECK(sim.finish() == "");
 }
 
+// A request that was meant for the former server deletes that of a node which had left there.
+TEST_CASE("a member without a heartbeat is silent too", "[cluster]")
+{
+    Grains sim(6, 3);
+    sim.world.crash(1, true);
+    sim.world.crash(2, true);
+    sim.world.store().delete_heartbeats();
+    CHECK(sim.world.run_until_whole());
+}
+
+TEST_CASE("the simulator sees an acknowledged write being overwritten", "[cluster]")
+{
+    Grains sim(7, 3);
+    REQUIRE(sim.move(1, "node-2") == "");
+    REQUIRE(sim.ask(1, 1) == "1");
+    janus::StoreRow& row = sim.world.store().rows().rbegin()->second;
+    janus::StoreRow const earlier = row;
+    REQUIRE(sim.ask(1, 2) == "2");
+    row = earlier;
+    REQUIRE(sim.move(1, "node-3") == "");
+    sim.ask(1, 3);
+    CHECK(sim.finish() == "an acknowledged write is overwritten");
+}
+
 TEST_CASE("a node that comes back late overwrites nothing", "[cluster]")
 {
     Grains sim(5, 3);

@@ -77,7 +77,7 @@ public:
         for (int second = 0; awaits_reminder_ && second < 70; ++second) {
             sim_.pass(janus::seconds(1));
         }
-        note(awaits_reminder_ ? "a reminder has not come" : "");
+        note(awaits_reminder_ && !may_forget_ ? "a reminder has not come" : "");
         for (std::size_t key = 0; key < grains; ++key) {
             note(world.node(0).run([&] { return ask(key, 0); }));
             note(seen_[key] > sent_[key]                 ? "a message has come twice"
@@ -105,9 +105,14 @@ private:
         made.options.cluster.store_patience = janus::seconds(15);
         moves_ = made.faults.move;
         may_lose_ = made.faults.crash || made.faults.partition;
+        made.faults.failover = random_.next() >> 63 != 0;
         // A node that ends together with the store's server cannot write anything back.
-        made.faults.failover = !may_lose_ && !made.faults.drain && random_.next() >> 63 != 0;
-        may_lose_ = may_lose_ || made.faults.failover;
+        may_forget_ = made.faults.failover && (may_lose_ || made.faults.drain);
+        if (may_forget_ && random_.next() >> 63 != 0) {
+            may_forget_ = made.faults.failover = false;
+        }
+        made.faults.refuse = random_.next() >> 62 == 0;
+        may_lose_ = may_lose_ || made.faults.failover || made.faults.refuse;
         is_calm_ = !may_lose_ && !made.faults.store && !made.faults.net && !made.faults.freeze &&
                    !made.faults.drain;
         return made;
@@ -166,9 +171,9 @@ private:
         if (answer.is_error()) {
             co_return "a call has failed with " + answer.error().name().to_std();
         }
-        note(*answer < 0       ? "messages are out of order"
-             : *answer < least ? "an answer is stale"
-                               : "");
+        note(*answer < 0                       ? "messages are out of order"
+             : *answer < least && !may_forget_ ? "an answer is stale"
+                                               : "");
         seen_[key] = std::max(seen_[key], *answer);
         co_return "";
     }
@@ -177,7 +182,8 @@ private:
 
     janus::detail::SeededRandom random_;
     bool moves_ = false;
-    bool may_lose_ = false;
+    bool may_lose_ = false;   // messages
+    bool may_forget_ = false; // acknowledged writes
     bool is_over_ = false;
     bool is_calm_ = false; // nothing but moves holds a call up
     bool awaits_reminder_ = false;
