@@ -25,3 +25,10 @@ janus_add_sources(cluster_node SOURCES cluster/node.jan)
 add_executable(net_server)
 set_target_properties(net_server PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 janus_add_sources(net_server MODULE_ROOT net SOURCES net/server.jan)
+
+# Its clients, and the least that a server can do.
+foreach(name members bare_server)
+  add_executable(net_${name} net/${name}.cpp)
+  janus_own_target(net_${name})
+endforeach()
+target_link_libraries(net_members PRIVATE CLI11::CLI11)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # HTTP and WebSockets beside Go and Node: each server in turn on the first processor, its load on
-# the second; medians. `./dev bench net` calls it. IDLE_FOR=10m keeps the idle sockets so long.
+# the second; medians. `./dev bench net` calls it. IDLE_FOR=600 keeps idle sockets so many seconds.
 #   net.sh BUILD [--rounds N] [--json FILE]
 set -euo pipefail
 
@@ -10,13 +10,12 @@ read_comparison --with-json "$@"
 work="$(mktemp -d)" server=""
 trap '[[ -z $server ]] || kill -9 $server; rm -rf "$work"' EXIT
 cd "$work"
-for name in server members; do
-    GO111MODULE=off GOPATH=/usr/share/gocode go build -o $name "$here/net/$name.go"
-done
+GO111MODULE=off GOPATH=/usr/share/gocode go build -o server "$here/net/server.go"
 
 janus() { exec taskset -c 0 "${builds[now]}/bin/net_server" --log-level off; }
 golang() { exec taskset -c 0 ./server; }
 nodejs() { exec taskset -c 0 node "$here/net/server.js"; }
+bare() { exec taskset -c 0 "${builds[now]}/bin/net_bare_server"; }
 
 cpu() { awk -v tick="$(getconf CLK_TCK)" '{ print ($14 + $15) / tick }' "/proc/$server/stat"; }
 memory() { awk '/^VmRSS/ { print $2 * 1024 }' "/proc/$server/status"; }
@@ -27,7 +26,7 @@ members() {
     {
         read -r && cpu_before=$(cpu) && memory_before=$(memory)
         read -r deliveries p99 dropped
-    } < <(taskset -c 1 ./members "$@" "ws://127.0.0.1:$port/room")
+    } < <(taskset -c 1 "${builds[now]}/bin/net_members" "$@" "$port")
     ((dropped == 0)) || echo "bench: $side has dropped $dropped members" >&2
 }
 
@@ -40,21 +39,21 @@ hello() {
 
 declare -A half_rate
 room() { # MESSAGES-UNDER-WAY
-    members -window "$1"
+    members --window "$1"
     half_rate[$side]=$((deliveries / 4))
     compute "$deliveries / ($(cpu) - $cpu_before)"
 }
 
-latency() { members -rate "${half_rate[$side]}" "$@" && echo "$p99"; }
+latency() { members --rate "${half_rate[$side]}" "$@" && echo "$p99"; }
 
 idle() {
     local empty
     empty=$(memory)
-    members -members 10000 -for "${IDLE_FOR:-0s}"
+    members --members 10000 --seconds "${IDLE_FOR:-0}"
     compute "($memory_before - $empty) / 10000"
 }
 
-growth() { members -members 10 -window 16 "$@" && compute "$(memory) - $memory_before"; }
+growth() { members --members 10 --window 16 "$@" && compute "$(memory) - $memory_before"; }
 
 row() { # TITLE SIDES STEP...
     local round figures=()
@@ -68,22 +67,23 @@ row() { # TITLE SIDES STEP...
             server=""
         done
     done
-    for side in janus golang nodejs; do
+    for side in janus golang nodejs bare; do
         figures+=("$([[ -s $side.figures ]] && median <$side.figures || echo null)")
     done
-    printf '%-56s%10s%10s%10s\n' "$1" "${figures[@]/null/}"
-    printf '{"name": "%s", "janus": %s, "go": %s, "node": %s}\n' "$1" "${figures[@]}" >>"$json"
+    printf '%-56s%10s%10s%10s%10s\n' "$1" "${figures[@]/null/}"
+    printf '{"name": "%s", "janus": %s, "go": %s, "node": %s, "kernel": %s}\n' "$1" \
+        "${figures[@]}" >>"$json"
 }
 
 : >"$json"
 both="janus golang"
-printf '%-56s%10s%10s%10s\n' "" Janus Go Node
-row "HTTP: requests a processor second" "$both nodejs" hello
+printf '%-56s%10s%10s%10s%10s\n' "" Janus Go Node kernel
+row "HTTP: requests a processor second" "$both nodejs bare" hello
 row "room of 1,000: deliveries likewise, 1 message under way" "$both" room 1
 row "p99 in ms at half of that rate" "$both" latency
-row "the same beside one who never reads" janus latency -deaf
+row "the same beside one who never reads" janus latency --deaf
 row "deliveries a processor second, 16 messages under way" "$both" room 16
 row "p99 in ms at half of that rate" "$both" latency
 rounds=1 row "bytes that a busy room of 10 grows by" janus growth
-rounds=1 row "the same beside one who never reads" janus growth -deaf
+rounds=1 row "the same beside one who never reads" janus growth --deaf
 rounds=1 row "bytes for each of 10,000 idle WebSockets" "$both" idle

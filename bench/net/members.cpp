@@ -1,0 +1,162 @@
+// Members of a room. They say "ready", then one of them speaks. At the end they print the
+// deliveries, their 99th percentile in milliseconds, and how many of them were dropped.
+// One thread on bare sockets: a client with a library has more to do than the server.
+
+#include <array>
+#include <charconv>
+#include <chrono>
+#include <deque>
+#include <iostream>
+#include <system_error>
+
+#include <CLI/CLI.hpp>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/epoll.h>
+#include <sys/resource.h>
+
+namespace {
+
+std::int64_t microseconds()
+{
+    using namespace std::chrono;
+    return duration_cast<std::chrono::microseconds>(steady_clock::now().time_since_epoch()).count();
+}
+
+struct Member {
+    int handle = ::socket(AF_INET, SOCK_STREAM, 0);
+    std::string unread;
+
+    explicit Member(std::uint16_t port)
+    {
+        sockaddr_in const to{AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
+        if (::connect(handle, reinterpret_cast<sockaddr const*>(&to), sizeof to) != 0) {
+            throw std::system_error(errno, std::generic_category(), "connect");
+        }
+        int const on = 1;
+        ::setsockopt(handle, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+        write("GET /room HTTP/1.1\r\nHost: bench\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+              "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n");
+        while (!unread.ends_with("\r\n\r\n") && read()) {
+        }
+        unread.clear();
+    }
+    bool read()
+    {
+        static std::array<char, 65'536> buffer;
+        auto const got = ::recv(handle, buffer.data(), buffer.size(), 0);
+        unread.append(buffer.data(), got > 0 ? static_cast<std::size_t>(got) : 0);
+        return got > 0;
+    }
+    void write(std::string const& bytes) const
+    {
+        ::send(handle, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    }
+    // Of less than 126 bytes, with a mask of zeros.
+    void send(char kind, std::string const& payload) const
+    {
+        write(std::string{kind, static_cast<char>(128 + payload.size()), 0, 0, 0, 0} + payload);
+    }
+};
+
+struct Room {
+    static constexpr char text = '\x81', ping = '\x89', pong = '\x8A';
+
+    int const events = ::epoll_create1(0);
+    std::deque<Member> members;
+    std::int64_t delivered = 0;
+    std::int64_t dropped = 0;
+    std::array<std::int64_t, 10'000> delays{}; // by tenths of a millisecond
+
+    void join(std::uint16_t port)
+    {
+        epoll_event wanted{EPOLLIN, {&members.emplace_back(port)}};
+        ::epoll_ctl(events, EPOLL_CTL_ADD, members.back().handle, &wanted);
+    }
+    void speak() const
+    {
+        members.back().send(text,
+                            (std::to_string(microseconds()) + std::string(64, ' ')).erase(64));
+    }
+    // For a millisecond at most.
+    void listen()
+    {
+        std::array<epoll_event, 64> ready;
+        for (int i = ::epoll_wait(events, ready.data(), ready.size(), 1); i-- > 0;) {
+            Member& member = *static_cast<Member*>(ready[static_cast<std::size_t>(i)].data.ptr);
+            if (member.read()) {
+                take_frames(member);
+            } else {
+                ++dropped;
+                ::close(member.handle);
+            }
+        }
+    }
+    void take_frames(Member& member)
+    {
+        std::int64_t const now = microseconds();
+        std::string_view left = member.unread;
+        while (left.size() >= 2 && left.size() >= 2U + static_cast<unsigned char>(left[1])) {
+            std::string_view const payload = left.substr(2, static_cast<unsigned char>(left[1]));
+            if (std::int64_t sent = 0; left[0] == text) {
+                std::from_chars(payload.begin(), payload.end(), sent);
+                ++delays[std::min(static_cast<std::size_t>(now - sent) / 100, delays.size() - 1)];
+                ++delivered;
+            } else if (left[0] == ping) {
+                member.send(pong, std::string(payload));
+            }
+            left.remove_prefix(2 + payload.size());
+        }
+        member.unread.erase(0, member.unread.size() - left.size());
+    }
+    double percentile_99() const
+    {
+        std::size_t delay = 0;
+        for (std::int64_t sum = 0; sum < delivered * 99 / 100; ++delay) {
+            sum += delays[delay];
+        }
+        return static_cast<double>(delay) / 10;
+    }
+};
+
+} // namespace
+
+int main(int argc, char** argv)
+{
+    std::uint16_t port = 0;
+    std::int64_t count = 1'000, window = 0, rate = 0, seconds = 2;
+    bool has_deaf = false;
+    CLI::App app;
+    app.add_option("port", port)->required();
+    app.add_option("--members", count, "who read");
+    app.add_flag("--deaf", has_deaf, "one more never reads");
+    app.add_option("--window", window, "messages under way");
+    app.add_option("--rate", rate, "or else deliveries a second");
+    app.add_option("--seconds", seconds);
+    CLI11_PARSE(app, argc, argv);
+
+    if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
+        files.rlim_cur = files.rlim_max;
+        ::setrlimit(RLIMIT_NOFILE, &files);
+    }
+    Room room;
+    while (std::ssize(room.members) < count) {
+        room.join(port);
+    }
+    auto const deaf = has_deaf ? std::make_unique<Member>(port) : nullptr;
+    for (auto const joined = microseconds(); microseconds() < joined + 100'000;) {
+        room.listen();
+    }
+    std::cout << "ready" << std::endl;
+    std::int64_t const start = microseconds();
+    for (std::int64_t said = 0, time = 0; time < seconds * 1'000'000;
+         time = microseconds() - start) {
+        for (; said * count <
+               (window != 0 ? room.delivered + (window - 1) * count + 1 : rate * time / 1'000'000);
+             ++said) {
+            room.speak();
+        }
+        room.listen();
+    }
+    std::cout << room.delivered << ' ' << room.percentile_99() << ' ' << room.dropped << std::endl;
+}
