@@ -101,7 +101,10 @@ Body::TightLoop Body::open_loop(Stmt& loop, std::optional<cpp::Expr> positions)
 /// them. Those that the loop changes go back at its end (scalar promotion), which a panic skips.
 void Body::keep_in_registers(Expr& part, Computation const& round, TightLoop& tight)
 {
+    bool const lends = std::ranges::any_of(mentions_.bound, &Local::reference);
     for (Local const* local : mentions_in(part).used) {
+        if (lends && (local->mutable_ || local->assigned))
+            continue; // it may have a second name
         cpp::Expr const outside = locals_.contains(local) ? locals_[local] : cpp::Expr();
         if (!round.variables.contains(local) || !is_numeric(local->type) || local->shared_cell ||
             local->reference || local->self || local->kind > LocalKind::parameter ||
