@@ -87,8 +87,9 @@ tests({
     const others = Array.from({ length: 60 }, () => net.connect(site.ports[1], "127.0.0.1"));
     await Promise.all(others.map((socket) => (socket.write("hi\n"), once(socket, "data"))));
     await site.says("ulimit -n");
-    // A socket that has never said a word goes too, and the others stay.
+    // A socket that has never sent a whole message goes too, and the others stay.
     const mute = Array.from({ length: 200 }, () => net.connect(site.ports[1], "127.0.0.1").on("error", () => {}));
+    mute.forEach((socket) => socket.write("half a li"));
     await Promise.any(mute.map((socket) => new Promise((closed) => socket.on("close", closed))));
     assert.equal(await status(`-m 25 ${url}/size`), "200");
     await Promise.all(others.map((socket) => (socket.write("hi\n"), once(socket, "data"))));

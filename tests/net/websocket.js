@@ -79,11 +79,11 @@ tests({
     await once(other, "message");
   },
   async "unfinished messages take only so much memory together"() {
-    const sockets = await Promise.all(Array.from({ length: 900 }, () => open({ perMessageDeflate: false })));
-    sockets.forEach((socket) => socket.send("x".repeat(190000), { fin: false }));
+    const sockets = await Promise.all(Array.from({ length: 1500 }, () => open({ perMessageDeflate: false })));
+    sockets.forEach((socket) => socket.send("x".repeat(100000), { fin: false }));
     assert.match(await Promise.any(sockets.map(closed)), /^1013/);
-    const other = await open();
-    other.send("a");
+    const other = await open({ perMessageDeflate: false });
+    other.send("x".repeat(190000));
     await once(other, "message");
     sockets.forEach((socket) => socket.terminate());
   },

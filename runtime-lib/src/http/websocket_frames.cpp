@@ -110,6 +110,7 @@ public:
     }
 
     std::size_t unfinished() const override { return message_.size(); }
+    void drop_unfinished() override { std::string().swap(message_); }
 
     void write(std::string& out, Outgoing const& message) const override
     {

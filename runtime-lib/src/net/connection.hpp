@@ -38,8 +38,8 @@ public:
     // Until the network has taken what was written. Each `part` has so many milliseconds.
     Task<> sent(std::int64_t patience);
 
-    // Since when it has no request, or a stalled one; of a socket whose client has never said
-    // anything, since when it has got nothing either. Closing it would lose nothing.
+    // Since when it has no request, or a stalled one; of a socket whose client has never sent
+    // a message, since when it has got nothing either. Closing it would lose nothing.
     std::atomic<std::int64_t> idle_since{no_deadline};
 
 private:

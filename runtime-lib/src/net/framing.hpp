@@ -45,6 +45,7 @@ public:
     virtual Step read_last(std::string_view rest);
     // Bytes that it has used, of a message that is not whole yet.
     virtual std::size_t unfinished() const { return 0; }
+    virtual void drop_unfinished() {}
 
     virtual void write(std::string& out, Outgoing const& message) const = 0;
     // Empty where there is no such thing.

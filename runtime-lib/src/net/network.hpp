@@ -7,6 +7,7 @@
 #include "message/node_network.hpp"
 #include "net/connection.hpp"
 #include "net/tls_folder.hpp"
+#include "net/unfinished_messages.hpp"
 
 namespace janus::detail {
 
@@ -49,7 +50,7 @@ public:
 
     Runtime& runtime;
     std::shared_ptr<Net> const net;
-    std::atomic<std::size_t> unfinished{0}; // bytes of large messages that have come in part
+    UnfinishedMessages unfinished;
 
 private:
     std::shared_ptr<Certificates> certificates_in(std::string const& folder);

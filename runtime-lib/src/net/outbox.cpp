@@ -150,7 +150,8 @@ void Outbox::note_heard()
 bool Outbox::has_drained()
 {
     LockGuard const guard(lock_);
-    std::size_t const before = std::exchange(unsent_, connection_->stream().unsent());
+    Stream& stream = connection_->stream();
+    std::size_t const before = std::exchange(unsent_, stream.unsent() + stream.unacknowledged());
     return std::exchange(was_held_up_, unsent_ != 0) && unsent_ < before;
 }
 

@@ -44,9 +44,9 @@ public:
     bool is_due();
     // Gives the reason if it was closed.
     std::optional<NetEvent::Closed> flush();
-    // The other side has said something: it is never closed to make room.
+    // The other side has sent a whole message: it is never closed to make room.
     void note_heard();
-    // Of the bytes that waited for the network at the last call, some have left.
+    // Of the bytes that the other side had yet to take at the last call, it has taken some.
     bool has_drained();
     // The cell ends.
     void detach();

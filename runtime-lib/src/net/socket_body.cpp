@@ -67,7 +67,7 @@ public:
     }
     ~SocketBody() override
     {
-        hold_unfinished(0);
+        network_.unfinished.release(unfinished_);
         window_->is_watched = false;
         connection_->set_reader(nullptr);
         outbox_->detach();
@@ -185,7 +185,6 @@ private:
                 is_at_end_ = !goes_on;
             } else if (!goes_on || !bytes.empty()) {
                 heard_ = cell().runtime->coarse_milliseconds();
-                outbox_->note_heard();
                 step = goes_on ? outbox_->framing->read(bytes) : outbox_->framing->read_last(bytes);
             }
             connection_->consume(step.used);
@@ -195,21 +194,33 @@ private:
                 take(*std::move(step.event));
             }
         }
-        if (!hold_unfinished(connection_->unread().size() + outbox_->framing->unfinished())) {
-            tell_closed({"too many unfinished messages", try_again_later});
-        }
+        hold_unfinished();
         window_->is_watched = stage_ != Stage::open || window_->is_full();
     }
 
-    // False if that is more than all sockets may hold together. A small one always has room, and
-    // so has a large one that is alone.
-    bool hold_unfinished(std::size_t size)
+    // Whole messages that wait for the owner do not count, nor do small ones.
+    void hold_unfinished()
     {
-        constexpr std::size_t most = std::size_t{128} << 20;
-        size = size > 2 * Connection::part ? size : 0;
-        std::size_t const before = std::exchange(unfinished_, size);
-        return size == before || (network_.unfinished += size - before) <= most + size ||
-               size < before;
+        std::size_t const bytes =
+            outbox_->framing->unfinished() + (has_unread_ ? 0 : connection_->unread().size());
+        if (stage_ != Stage::open || bytes <= 1'024) {
+            return;
+        }
+        for (Address const oldest :
+             network_.unfinished.hold(unfinished_, address_of(cell()), bytes)) {
+            post_call(oldest, make_call([](Cell& socket) {
+                          static_cast<SocketBody&>(*socket.body)
+                              .tell_closed({"too many unfinished messages", try_again_later});
+                      }));
+        }
+    }
+
+    void drop_unfinished()
+    {
+        network_.unfinished.release(unfinished_);
+        outbox_->framing->drop_unfinished();
+        connection_->consume(connection_->unread().size());
+        has_unread_ = false;
     }
 
     // Who reads none of them gets no more.
@@ -223,6 +234,8 @@ private:
 
     void take(NetEvent event)
     {
+        outbox_->note_heard();
+        network_.unfinished.release(unfinished_);
         is_at_end_ = which(event) == NetEvent::Case::Eof;
         if (which(event) == NetEvent::Case::Closed) {
             tell_closed(as<NetEvent::Closed>(event));
@@ -267,6 +280,7 @@ private:
             return;
         }
         stage_ = Stage::last_words;
+        drop_unfinished();
         window_->is_watched = true;
         reason_ = reason;
         if (reason.code == abnormal_closure) {
@@ -330,7 +344,7 @@ private:
     bool is_at_end_ = false; // of what comes
     std::int64_t heard_ = 0;
     std::size_t unsent_ = 0;
-    std::size_t unfinished_ = 0;
+    UnfinishedMessages::Ticket unfinished_ = 0;
     NetEvent::Closed reason_;
     Timer timer_;
 };

@@ -12,6 +12,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <netinet/tcp.h>
+#include <sys/ioctl.h>
 
 #include <janus/seams.hpp>
 
@@ -102,6 +103,13 @@ public:
     {
         LockGuard const guard(lock_);
         return unsent_.size() - sent_;
+    }
+
+    std::size_t unacknowledged() const
+    {
+        int bytes = 0;
+        ::ioctl(handle_, TIOCOUTQ, &bytes);
+        return static_cast<std::size_t>(bytes);
     }
 
     void finish()
@@ -231,6 +239,7 @@ public:
     bool poll(std::function<bool()> const& goes_on) override { return connection_->poll(goes_on); }
     void pause_reading(bool is_paused) override { connection_->pause_reading(is_paused); }
     std::size_t unsent() override { return connection_->unsent(); }
+    std::size_t unacknowledged() override { return connection_->unacknowledged(); }
     void on_sent(std::function<void()> sent) override { connection_->all_sent = std::move(sent); }
     void finish() override { connection_->finish(); }
     void abort() override { connection_->abort(); }

@@ -117,6 +117,7 @@ public:
     bool poll(std::function<bool()> const& goes_on) override { return plain().poll(goes_on); }
     void pause_reading(bool is_paused) override { plain().pause_reading(is_paused); }
     std::size_t unsent() override { return session_->is_established ? plain().unsent() : 1; }
+    std::size_t unacknowledged() override { return plain().unacknowledged(); }
     void on_sent(std::function<void()> sent) override
     {
         plain().on_sent(session_->all_sent = sent);

@@ -38,6 +38,9 @@ public:
     // Before `read`. It is called whenever that has become 0.
     virtual void on_sent(std::function<void()> sent) = 0;
 
+    // Bytes that the network has taken, and the other side not yet.
+    virtual std::size_t unacknowledged() { return 0; }
+
     // The other side reads an end behind what was written; this one may read on.
     virtual void finish() = 0;
     // Both sides read an end, and what is on its way is lost.
