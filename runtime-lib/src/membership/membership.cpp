@@ -111,7 +111,7 @@ void Membership::exchange()
     if (is_exchanging_ || (has_failed_ && !is_due)) {
         return;
     }
-    TableRequest request{.beats = self_, .version = version_};
+    TableRequest request{.beats = self_, .version = version_, .timeline = timeline_};
     bool const is_behind = stored_.view != roster_.view;
     if (!is_behind && contact_ != Probes::never && recovered_ == timeline_) {
         propose(request);

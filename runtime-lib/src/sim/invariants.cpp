@@ -126,6 +126,19 @@ std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const&
     return {};
 }
 
+std::string twin_among(std::set<StoreKey>& served, Placement& node)
+{
+    std::uint32_t cursor = 0;
+    for (Address const address : node.hosted(cursor, 100)) {
+        GrainActivation const& grain = activation_of(*address.cell);
+        if (!static_cast<Route const*>(grain.route())->is_lost() &&
+            !served.insert({std::string(grain.type().name), grain.key()}).second) {
+            return grain.text() + " lives on two nodes that serve";
+        }
+    }
+    return {};
+}
+
 std::string unsettled_route(Runtime& node)
 {
     std::string found;

@@ -2,6 +2,7 @@
 // What must be true of the living nodes of a simulated world, whatever program they run. Each check
 // gives the first violation in words, or nothing. Only while no node has anything to run.
 
+#include <set>
 #include <span>
 #include <string>
 
@@ -19,6 +20,8 @@ std::string violated_invariant(std::span<Peers* const> nodes);
 std::string leak_after_stop(std::span<Peers* const> nodes);
 // Of a node that serves: each grain that runs on it has a row that says so.
 std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const& rows);
+// Likewise: none of them is among those that others serve; it adds them.
+std::string twin_among(std::set<StoreKey>& served, Placement& node);
 // At rest no grain moves or is looked for.
 std::string unsettled_route(Runtime& node);
 

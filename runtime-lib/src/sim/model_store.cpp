@@ -21,7 +21,12 @@ public:
             later(model_), Timeline::nobody,
             [&model = model_, node = node_, request = std::move(request), done] {
                 bool const is_cut = model.cut_.contains(node);
-                TableResult result = is_cut ? TableResult() : model.run(request);
+                TableResult result =
+                    is_cut ? TableResult() : model.run(request.on_timeline(model.server_));
+                if (!is_cut && model.is_behind(node) &&
+                    NodeReport::read(request.report).timeline == model.server_) {
+                    model.recovered_.insert(node);
+                }
                 bool const is_lost = is_cut || ++model.exchanges == model.failing_exchange;
                 model.timeline_.at(later(model), node, [=, &model, result = std::move(result)] {
                     done(is_lost || model.cut_.contains(node) ? TableResult{no_answer} : result);
@@ -72,7 +77,8 @@ public:
             host != nullptr && host->is_live() && host->revision_of(claim.key.type) == 0) {
             model_.violated("a grain is given to a node that lacks what it requires");
         }
-        if (claim.from != owner() && model_.roster_.is_live(claim.from)) {
+        if (claim.from != owner() && model_.roster_.is_live(claim.from) &&
+            model_.roster_.find(claim.from)->revision_of(claim.key.type) != 0) {
             model_.violated("a grain is taken from a member");
         }
         store_->claim(claim, done);
@@ -116,7 +122,7 @@ std::function<void()> ModelStore::copy_to_standby()
         if (server_ == server) {
             std::tie(rows(), roster_, document_, version_, heartbeats_) = copy;
             ++server_;
-            distrusted_until_ = timeline_.now() + 4'000'000'000;
+            recovered_.clear();
         }
     };
 }

@@ -25,8 +25,8 @@ public:
     void heal() { cut_.clear(); }
     // The call puts the standby in its place, unless another has been meanwhile.
     std::function<void()> copy_to_standby();
-    // Its rows and its roster may lack what nodes know.
-    bool has_just_failed_over() const { return timeline_.now() < distrusted_until_; }
+    // Since a failover its rows and its roster may lack what this node knows.
+    bool is_behind(std::size_t node) const { return server_ != 1 && !recovered_.contains(node); }
     std::map<StoreKey, StoreRow>& rows() { return rows_.all(); }
     // As an operator might.
     void delete_the_dead();
@@ -62,8 +62,8 @@ private:
     Roster roster_;
     std::string document_;
     std::uint64_t version_ = 0;
-    std::uint64_t server_ = 1; // its timeline, in the sense of TableResult
-    std::int64_t distrusted_until_ = 0;
+    std::uint64_t server_ = 1;        // its timeline, in the sense of TableResult
+    std::set<std::size_t> recovered_; // nodes that have said so on this one
     std::map<NodeId, std::pair<Heartbeat, std::int64_t>> heartbeats_; // and when
 };
 

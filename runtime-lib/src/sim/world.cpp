@@ -207,11 +207,15 @@ void World::leave_when_drained(std::size_t number)
 
 void World::check_members()
 {
-    if (store_.has_just_failed_over()) {
-        return;
-    }
+    std::set<StoreKey> served;
     for (std::size_t const number : living()) {
         Lease const& lease = member(number).placement().lease;
+        if (lease.is_held()) {
+            note(twin_among(served, member(number).placement()));
+        }
+        if (store_.is_behind(number)) {
+            continue;
+        }
         if (lease.is_held() && !store_.roster().is_active(lease.holder())) {
             note("a node serves that is no member");
         }

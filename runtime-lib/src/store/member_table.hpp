@@ -23,6 +23,14 @@ struct TableRequest {
     std::uint64_t silent_counter = 0;
 
     std::vector<std::uint64_t> forgotten = {}; // nodes whose heartbeats go
+    // Unless it is 0, the one that it was decided on; on another it only beats. A standby counts
+    // the same versions again.
+    std::uint64_t timeline = 0;
+
+    TableRequest on_timeline(std::uint64_t present) const
+    {
+        return timeline == 0 || timeline == present ? *this : TableRequest{beats, report};
+    }
 };
 
 struct Heartbeat {

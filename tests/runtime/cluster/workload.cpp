@@ -51,7 +51,8 @@ public:
         before_message = [this] {
             auto const node = janus::detail::current_runtime().nodes->home_of({});
             auto const& store = sim_.world.store();
-            note(store.roster().is_active(node) || store.has_just_failed_over()
+            std::size_t const number = (node & 0xFFFF'FFFF) - 1;
+            note(store.roster().is_active(node) || store.is_behind(number)
                      ? ""
                      : "a replaced grain runs");
         };

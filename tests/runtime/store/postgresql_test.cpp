@@ -3,6 +3,7 @@
 #include <fstream>
 
 #include "postgresql_server.hpp"
+#include "store/member_table.hpp"
 #include "store_calls.hpp"
 
 namespace postgresql_test {
@@ -62,6 +63,26 @@ TEST_CASE("a commit that never ends is unknown, and the row tells later", "[stor
     server.tell("kill");
     server.tell("start");
     CHECK(row_after_loss(*store).write_id == 77);
+}
+
+TEST_CASE("a beat that waits for ever leaves no connection behind", "[store]")
+{
+    using janus::detail::TableResult;
+    PostgresqlServer const server;
+    auto const table = server.open()->open_members();
+    auto const fault_of_beat = [&] {
+        std::promise<TableResult> result;
+        table->exchange({.beats = 1}, [&](TableResult found) { result.set_value(found); });
+        return wait_for(result.get_future()).fault;
+    };
+    server.tell("sql", "ALTER TABLE janus_heartbeats ADD CHECK (pg_sleep(600) IS NOT NULL)");
+    CHECK_THAT(fault_of_beat(), Contains("has not answered"));
+    std::promise<TableResult> read;
+    table->exchange({}, [&](TableResult found) { read.set_value(found); });
+    CHECK(wait_for(read.get_future()).fault == "");
+    // Divides by 0 if one is left.
+    server.tell("sql",
+                "SELECT 1 / (1 - count(*)) FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
 }
 
 TEST_CASE("a server that forgets the password says so, and is used again when it is set", "[store]")

@@ -16,8 +16,9 @@ class PostgresqlMembers {
 public:
     explicit PostgresqlMembers(std::string const& url) : url_(url), server_(url)
     {
+        queue_succession(*server_, number_);
         server_->queue("SELECT to_regclass('janus_members')");
-        if (server_->run()[0].is_null(0)) {
+        if (server_->run().back().is_null(0)) {
             server_->queue("SELECT pg_advisory_xact_lock(hashtext('janus'), 0)");
             server_->queue(R"(
                 CREATE TABLE IF NOT EXISTS janus_heartbeats (
@@ -40,9 +41,11 @@ public:
     TableResult run(TableRequest const& request)
     try {
         if (!server_) {
-            timeline_ = timeline_of(server_.emplace(url_));
+            queue_succession(server_.emplace(url_), number_);
+            server_->run();
+            timeline_ = timeline_of(*server_);
         }
-        queue(*server_, request);
+        queue(*server_, request.on_timeline(timeline_));
         std::vector<Pipeline::Rows> const rows = server_->run();
         TableResult result{.was_replaced = rows[1].count() == 1,
                            .version = rows[3].number(0),
@@ -92,6 +95,7 @@ private:
     std::string const url_;
     std::optional<Pipeline> server_;
     std::uint64_t timeline_ = timeline_of(*server_);
+    std::uint64_t const number_ = new_owner(*server_); // of its sessions
     std::string warning_;
 };
 

@@ -126,7 +126,7 @@ private:
             if (!server_ || owner_ != renewed_owner_) {
                 timeline_ = 0;
                 begin_session(server_.emplace(url_), owner_ = renewed_owner_);
-                wait_for_standbys(*server_);
+                wait_for_standbys(*server_, owner_);
             }
             if (wanted_timeline_ != 0 && timeline_ == 0) {
                 timeline_ = timeline_of(*server_);

@@ -130,9 +130,11 @@ std::uint64_t create_tables(Pipeline& server)
 }
 
 // Only a transaction that has written waits for them.
-void wait_for_standbys(Pipeline& server)
+void wait_for_standbys(Pipeline& server, std::uint64_t owner)
 {
-    server.queue("UPDATE janus_format SET version = version");
+    server.queue("INSERT INTO janus_grains (type, key, owner) VALUES ('', int8send($1), $1)",
+                 {owner});
+    server.queue("DELETE FROM janus_grains WHERE type = '' AND key = int8send($1)", {owner});
     server.run();
 }
 
@@ -161,6 +163,16 @@ std::int64_t process_of(std::uint64_t owner)
     return static_cast<std::int64_t>(owner & ((1U << process_bits) - 1));
 }
 
+void queue_succession(Pipeline& server, std::uint64_t number)
+{
+    server.queue(R"(
+        SELECT pg_terminate_backend(pid) FROM pg_locks
+        WHERE locktype = 'advisory' AND mode = 'ExclusiveLock' AND objsubid = 1
+            AND (classid::bigint << 32 | objid::bigint) = $1)",
+                 {number});
+    server.queue("SELECT pg_advisory_lock($1)", {number});
+}
+
 void begin_session(Pipeline& server, std::uint64_t owner)
 {
     server.queue("SHOW synchronous_commit");
@@ -173,12 +185,7 @@ void begin_session(Pipeline& server, std::uint64_t owner)
           "SET tcp_keepalives_count = 3", "SET tcp_user_timeout = 25000"}) {
         server.queue(setting);
     }
-    server.queue(R"(
-        SELECT pg_terminate_backend(pid) FROM pg_locks
-        WHERE locktype = 'advisory' AND mode = 'ExclusiveLock' AND objsubid = 1
-            AND (classid::bigint << 32 | objid::bigint) = $1)",
-                 {owner});
-    server.queue("SELECT pg_advisory_lock($1)", {owner});
+    queue_succession(server, owner);
     prepare_statements(server);
     prepare_commits(server);
     if (server.run()[0].bytes(0) == "off") {

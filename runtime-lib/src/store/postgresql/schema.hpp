@@ -20,6 +20,9 @@ std::uint64_t next_owner(std::uint64_t owner);
 // The operating system's id, on whichever machine.
 std::int64_t process_of(std::uint64_t owner);
 
+// Takes the lock of this number, and ends the session that has it: a server does not notice that
+// the client of a waiting statement has gone.
+void queue_succession(Pipeline& server, std::uint64_t number);
 // Ends the owner's earlier session, so that nothing it was sent can still land, and prepares:
 //   read, adopt, release   type, key, owner
 //   claim                  the same, former owner, epoch, whether that is spared if it lives
@@ -34,7 +37,7 @@ std::int64_t process_of(std::uint64_t owner);
 void begin_session(Pipeline& server, std::uint64_t owner);
 // Until the synchronous standbys have all that was committed. A commit that was waiting for them
 // when its session ended can be read, though a failover would lose it.
-void wait_for_standbys(Pipeline& server);
+void wait_for_standbys(Pipeline& server, std::uint64_t owner);
 // Rises when a standby is promoted, which ends every connection.
 std::uint64_t timeline_of(Pipeline& server);
 
