@@ -80,7 +80,7 @@ Schema OpenStore::schema_of(std::string const& type)
     return found != schemas_.end() ? *found : Schema();
 }
 
-bool OpenStore::is_erased_later(StoreKey const& key)
+bool OpenStore::is_erased_later(StoreKey const& key, StoreRow const& older)
 {
     return std::ranges::any_of(schemas_, [&](Schema const& later) {
         if (!later.was_called(key.type)) {
@@ -88,7 +88,7 @@ bool OpenStore::is_erased_later(StoreKey const& key)
         }
         StoreKey const heir{later.name(), key.key};
         StoreRow const row = read(Keys(&heir, 1))[0].row;
-        return row.etag != 0 && !row.has_state;
+        return row.etag != 0 && !row.has_state && row.stored_at >= older.stored_at;
     });
 }
 

@@ -33,8 +33,8 @@ public:
 
     // The newest one.
     Schema schema_of(std::string const& type);
-    // The row is that of a grain that was renamed (`@was`), and erased under its later name.
-    bool is_erased_later(StoreKey const& key);
+    // The row is that of a grain that was renamed (`@was`), and then erased under its later name.
+    bool is_erased_later(StoreKey const& key, StoreRow const& older);
 
 private:
     std::unique_ptr<Store> store_;

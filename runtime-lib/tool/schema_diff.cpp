@@ -99,6 +99,38 @@ private:
     std::set<std::pair<std::string, std::string>> seen_;
 };
 
+// A grain is found under the first of its names that has a row.
+std::vector<std::string> names_of(Schema const& schema)
+{
+    std::vector<std::string> names{schema.name()};
+    for (json::value const& older : schema.facts.at("was").as_array()) {
+        names.push_back(string_of(older));
+    }
+    return names;
+}
+
+void compare_names(Schema const& before, Schema const& now, std::vector<Difference>& all)
+{
+    std::vector<std::string> const former = names_of(before);
+    std::vector<std::string> kept = names_of(now);
+    std::erase_if(kept,
+                  [&](std::string const& name) { return std::ranges::count(former, name) == 0; });
+    if (kept == former) {
+        return;
+    }
+    std::string list;
+    for (std::string const& name : former) {
+        list += name == now.name() ? "" : " @was(\"" + name + "\")";
+    }
+    all.push_back({true, now.name(),
+                   now.name() != before.name() && before.was_called(now.name())
+                       ? "has had this name before, and would find its states of that time; choose "
+                         "another @name"
+                       : "would miss states, or find outdated ones; write all older names, the "
+                         "latest first:" +
+                             list});
+}
+
 void compare_grains(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
     std::string const name = now.name();
@@ -107,6 +139,7 @@ void compare_grains(Schema const& before, Schema const& now, std::vector<Differe
             {false, before.name(),
              "is called `" + name + "` now; the old version will not see what the new one writes"});
     }
+    compare_names(before, now, all);
     Comparison keys;
     keys.compare(name, before.key(), now.key());
     if (keys.changes_bytes || std::ranges::any_of(keys.found, &Difference::loses_data)) {

@@ -122,7 +122,7 @@ int dump(Command const& command)
     std::size_t count = 0;
     std::size_t const damaged =
         for_each_row(command, std::cerr, [&](StoreKey const& key, StoreRow const& row) {
-            if (command.store.is_erased_later(key)) { // a restore would bring it back
+            if (command.store.is_erased_later(key, row)) { // a restore would bring it back
                 return;
             }
             ++count;

@@ -47,3 +47,6 @@ sed 's/\bCounter\b/Meter/; s/^grain/@was("counters.Counter")\n&/' old/counters.j
     >renamed/counters.jan
 join_node f program renamed --serve --offers abacus
 await has_said f ring
+# A node with the former name does not wake it a second time.
+prints ActiveElsewhere janusc run --store shop.db old/counters.jan -- --offers abacus ||
+    give_up "a renamed grain has two owners"

@@ -53,6 +53,28 @@ expect_run points 3 add b
 run schema diff first/club.jan points/club.jan
 grep -q "the old version refuses" output || fail "$called is silent about a rollback: $(cat output)"
 
+# Nor does what would lie in a list that is empty.
+version euros '' Card coins 'var lines: [Line]'
+version cents '@revision(2)' Card coins 'var lines: [Line]'
+echo 'struct Line { euros: i64, parts: [Line] }' >>euros/club.jan
+echo 'struct Line { cents: i64, parts: [Line] }' >>cents/club.jan
+export JANUS_STORE=lists.db
+expect_run cents 1 add a
+expect_run euros '' add a
+expect_code 1 'is of revision 2, which has no `lines.euros`'
+
+# All older names are needed, the latest first.
+renaming() { # ANNOTATIONS GRAIN EXIT-CODE TEXT
+    rm -rf again && version again "$1" "$2" coins ''
+    run schema diff renamed/club.jan again/club.jan
+    expect_code "$3"
+    grep -qF -- "$4" output || fail "$1 $2: the diff does not say '$4' but: $(cat output)"
+}
+renaming '@was("club.Pass") @was("club.Card")' Badge 0 'is called `club.Badge` now'
+renaming '@was("club.Card") @was("club.Pass")' Badge 1 'first: @was("club.Pass") @was("club.Card")'
+renaming '' Pass 1 'first: @was("club.Card")'
+renaming '@was("club.Pass")' Card 1 'has had this name before'
+
 # Grains are listed under whichever name they are stored, and stay erased.
 export JANUS_STORE=names.db
 for name in a c d e; do expect_run first 1 add $name; done
@@ -67,5 +89,14 @@ run state restore dump
 expect_run renamed '["b", "c", "d"]["d", "e"]'
 expect_run renamed 1 add a
 expect_run renamed 3 add d
+
+# What the former version has written since is in a dump.
+export JANUS_STORE=names.db
+expect_run first 2 add a
+run state dump
+cp output dump
+export JANUS_STORE=second_copy.db
+run state restore dump
+expect_run first 3 add a
 
 finish

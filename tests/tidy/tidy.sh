@@ -117,7 +117,7 @@ task: values seams memory scheduler message actor
 wire: values seams codec memory scheduler message actor
 peer: values codec seams scheduler message actor wire
 store: values seams codec
-grain: values codec seams memory scheduler message actor task store
+grain: values codec json seams memory scheduler message actor task store
 transport: seams
 membership: values codec seams message store peer
 placement: values message actor grain peer membership

@@ -6,6 +6,7 @@
 #include <janus/error.hpp>
 
 #include "actor/failure.hpp"
+#include "grain/dropped_fields.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
 #include "message/runtime.hpp"
@@ -15,14 +16,16 @@ namespace janus::detail {
 namespace {
 
 // A field that a newer revision lacks is not new: a migration has taken its value elsewhere.
-std::string problem_in(StateReader const& reader, std::uint32_t newer_revision, Unknown policy)
+std::string problem_in(StateReader const& reader, GrainLoad const& load, GrainType const& type)
 {
-    if (reader.failed() || newer_revision == 0 ||
-        (reader.absent_field().empty() && policy != Unknown::refuse)) {
+    std::uint32_t const revision = load.result.row.revision;
+    std::string const& lacking = load.dropped.empty() ? reader.absent_field() : load.dropped;
+    if (reader.failed() || revision <= type.revision ||
+        (lacking.empty() && type.unknown != Unknown::refuse)) {
         return reader.reason();
     }
-    return "it is of revision " + std::to_string(newer_revision) +
-           (reader.absent_field().empty() ? "" : ", which has no `" + reader.absent_field() + '`') +
+    return "it is of revision " + std::to_string(revision) +
+           (lacking.empty() ? "" : ", which has no `" + lacking + '`') +
            ". Run the version that has written it, or restore a backup from before that";
 }
 
@@ -61,12 +64,17 @@ void GrainActivation::load_row(std::shared_ptr<GrainLoad> load, std::size_t name
             load_row(load, name + 1);
             return;
         }
-        Cell& cell = cell_;
-        load->ready.store(true, std::memory_order_release);
-        loading_.store(false,
-                       std::memory_order_release); // the activation may be gone from here on
-        wake(cell);
-        cell.runtime->end_pending();
+        if (load->result.row.revision <= type_.revision) {
+            return end_load(*load);
+        }
+        find_dropped_field(host_.store(), type_.name, load->result.row.revision,
+                           [this, load](std::string field, LoadResult failure) {
+                               load->dropped = std::move(field);
+                               if (failure.status != StoreStatus::done) {
+                                   load->result = std::move(failure);
+                               }
+                               end_load(*load);
+                           });
     };
     std::string_view const stored_as = name == 0 ? type_.name : type_.older_names[name - 1];
     try {
@@ -79,6 +87,15 @@ void GrainActivation::load_row(std::shared_ptr<GrainLoad> load, std::size_t name
         }
         loaded(LoadResult{StoreStatus::unavailable, {}, 0, {std::move(text)}});
     }
+}
+
+void GrainActivation::end_load(GrainLoad& load)
+{
+    Cell& cell = cell_;
+    load.ready.store(true, std::memory_order_release);
+    loading_.store(false, std::memory_order_release); // the activation may be gone from here on
+    wake(cell);
+    cell.runtime->end_pending();
 }
 
 bool GrainActivation::is_loaded() const
@@ -122,10 +139,11 @@ void GrainActivation::fail_with_store(AskError const& error, StoreFault const& f
 // A grain that was never stored belongs to nobody while it sleeps.
 void GrainActivation::release_claims()
 {
-    if (route_ || type_.persist == Persist::never) {
+    if (type_.persist == Persist::never) {
         return;
     }
-    if (now_->etag == 0 && (!commits_ || commits_->state() == CommitQueue::State::failed)) {
+    if (!route_ && now_->etag == 0 &&
+        (!commits_ || commits_->state() == CommitQueue::State::failed)) {
         host_.release({std::string(type_.name), key_});
     }
     for (std::string_view const older : type_.older_names) {
@@ -150,8 +168,7 @@ void GrainActivation::restore(Grain& grain)
     reader.read_field(reminders_tag, now_->reminders);
     grain.decode(reader);
     now_->newer_revision = row.revision > type_.revision ? row.revision : 0;
-    if (std::string const problem = problem_in(reader, now_->newer_revision, type_.unknown);
-        !problem.empty()) {
+    if (std::string const problem = problem_in(reader, *now_->load, type_); !problem.empty()) {
         refusal_ = AskError{AskError::StorageFailed{false}};
         throw EscapedError(Error("StorageFailed", "the stored state of " + String(type_.name) +
                                                       " cannot be read: " + String(problem)));

@@ -26,6 +26,7 @@ namespace janus::detail {
 struct GrainLoad {
     LoadResult result;
     bool is_found = false; // something was stored under one of the names
+    std::string dropped;   // a field that the revision of the row no longer has
     std::atomic<bool> ready{false};
 };
 

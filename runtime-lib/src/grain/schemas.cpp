@@ -21,6 +21,16 @@ GrainSchema::GrainSchema(std::string_view type, std::string_view json)
     program_schemas().emplace_back(type, json);
 }
 
+std::string_view detail::schema_of(std::string_view type)
+{
+    for (auto const& [known, json] : program_schemas()) {
+        if (known == type) {
+            return json;
+        }
+    }
+    return {};
+}
+
 void detail::publish_schemas(Store& store, std::int64_t now_milliseconds)
 {
     for (auto const& [type, json] : program_schemas()) {

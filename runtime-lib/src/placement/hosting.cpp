@@ -7,6 +7,33 @@
 
 namespace janus::detail {
 
+namespace {
+
+// The host of a renamed grain owns its older rows too, so that no node with the former program
+// wakes it a second time. It takes them from a former host, but not from such a node.
+void claim_older_name(Store& store, std::shared_ptr<Roster const> roster, StoreKey const& key,
+                      Store::Loaded done)
+{
+    store.locate(key, [=, &store](LoadResult found) {
+        Member const* const owner = roster->find(found.row.owner);
+        if (found.status != StoreStatus::done || found.row.owner == store.owner()) {
+            return done(std::move(found));
+        }
+        if (owner != nullptr && owner->is_live() && owner->revision_of(key.type) != 0) {
+            return done({StoreStatus::elsewhere, {}});
+        }
+        store.claim({key, found.row.owner, found.row.epoch, 0, owner == nullptr},
+                    [=, &store](LoadResult taken) {
+                        taken.status == StoreStatus::conflict ||
+                                taken.status == StoreStatus::unknown
+                            ? claim_older_name(store, roster, key, done)
+                            : done(std::move(taken));
+                    });
+    });
+}
+
+} // namespace
+
 Hosting::Hosting(RouteContext& context, LoadResult found, bool has_inherited)
     : context_(context), address_(address_of(context.cell)), type_(context.grain.type()),
       epoch_(found.row.epoch), row_(std::make_unique<LoadResult>(std::move(found))),
@@ -22,21 +49,20 @@ Hosting::~Hosting()
 
 void Hosting::load(StoreKey key, Store::Loaded done)
 {
-    bool const is_own = key.type == type_.name;
-    if (is_own && row_ != nullptr) {
+    Store& store = context_.placement.host.store();
+    if (key.type != type_.name) {
+        return claim_older_name(store, context_.placement.roster(), key, std::move(done));
+    }
+    if (row_ != nullptr) {
         return done(std::move(*std::exchange(row_, nullptr)));
     }
-    auto checked = [is_own, is_lost = is_lost_, self = context_.self,
-                    roster = context_.placement.roster(), done](LoadResult found) {
-        if (found.status == StoreStatus::done && is_own && found.row.owner != self) {
+    store.read(std::move(key), [is_lost = is_lost_, self = context_.self, done](LoadResult found) {
+        if (found.status == StoreStatus::done && found.row.owner != self) {
             is_lost->store(true, std::memory_order_release);
-            found.status = StoreStatus::elsewhere;
-        } else if (!is_own && roster->is_live(found.row.owner)) { // an older program has it
             found.status = StoreStatus::elsewhere;
         }
         done(std::move(found));
-    };
-    context_.placement.host.store().read(std::move(key), std::move(checked));
+    });
 }
 
 void Hosting::grant(Ticket ticket)

@@ -44,6 +44,12 @@ Lookup::Outcome Lookup::advance()
     StoreRow const& row = result().row;
     if (roster->is_live(row.owner) && roster->is_active(context_.self) &&
         !context_.runtime.strikes(Faults::Site::bug_takes_from_living)) {
+        // It has the row as that of an older name.
+        if (row.owner != context_.self &&
+            roster->find(row.owner)->revision_of(context_.grain.type().name) == 0) {
+            result() = {StoreStatus::elsewhere, {}};
+            return Outcome::store_failed;
+        }
         return Outcome::found;
     }
     if (!knows_all) {

@@ -195,6 +195,7 @@ private:
     Step begin_incarnation();
     bool may_answer();
     void load_row(std::shared_ptr<GrainLoad> load, std::size_t name);
+    void end_load(GrainLoad& load);
     void report_unknown(StateReader const& reader) const;
     void release_claims();
     [[noreturn]] void fail_with_store(AskError const& error, StoreFault const& fault);
