@@ -18,10 +18,17 @@ void Flusher::add(std::shared_ptr<Outbox> outbox)
 {
     note_more();
     LockGuard const guard(lock_);
-    waiting_.emplace_back(std::move(outbox), cell().runtime->elapsed_nanoseconds());
+    waiting_.emplace_back(std::move(outbox), clock());
     if (waiting_.size() == 1) {
         wake(cell());
     }
+}
+
+// It stands still during writes. Else a long pass would make the next one overdue, and leave the
+// actors no time to say more.
+std::int64_t Flusher::clock() const
+{
+    return cell().runtime->elapsed_nanoseconds() - writing_;
 }
 
 Turn Flusher::handle(std::unique_ptr<Signal> signal)
@@ -50,7 +57,7 @@ Turn Flusher::work()
 {
     constexpr std::int64_t longest_wait = 4'000'000;
     bool const goes_on = has_more_.exchange(false, std::memory_order_relaxed);
-    std::int64_t const now = cell().runtime->elapsed_nanoseconds();
+    std::int64_t const now = clock();
     // A few at a time, but not so few that other actors make them late.
     for (int written = 0; auto const outbox = take(now - (written >= 8 ? 3 * longest_wait
                                                           : goes_on    ? longest_wait
@@ -58,6 +65,7 @@ Turn Flusher::work()
          ++written) {
         outbox->write_if_possible();
     }
+    writing_ += clock() - now;
     current().worker->others_first.store(true, std::memory_order_relaxed);
     current().worker->push_back(cell());
     return Turn::over;

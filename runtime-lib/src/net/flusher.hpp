@@ -29,12 +29,14 @@ public:
 private:
     explicit Flusher(Cell& cell) : SignalBody(cell) {}
 
+    std::int64_t clock() const;
     // Null if none is due.
     std::shared_ptr<Outbox> take(std::int64_t added_until);
 
     std::atomic<bool> has_more_{false};
+    std::atomic<std::int64_t> writing_{0}; // nanoseconds in all
     Lock lock_;
-    std::deque<std::pair<std::shared_ptr<Outbox>, std::int64_t>> waiting_; // since this nanosecond
+    std::deque<std::pair<std::shared_ptr<Outbox>, std::int64_t>> waiting_; // since then, by `clock`
 };
 
 } // namespace janus::detail
