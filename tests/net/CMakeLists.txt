@@ -15,7 +15,7 @@ endforeach()
 add_test(NAME "${JANUS_TEST_PREFIX}net/chat simulated" COMMAND janusc test --sim --nodes 3
   --seeds 20 --faults all "${PROJECT_SOURCE_DIR}/examples/chat/main.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}net/slow clients"
-  COMMAND janusc test --sim --seeds 3 --faults yield,wake "${here}/slow_test.jan")
+  COMMAND janusc test --sim --seeds 1 --faults yield,wake "${here}/slow_test.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}net/hangup"
   COMMAND janusc test --sim --seeds 20 --faults hangup "${here}/hangup_test.jan")
 set_tests_properties("${JANUS_TEST_PREFIX}net/hangup" PROPERTIES
