@@ -36,6 +36,7 @@ void Membership::begin_as_new_member()
     }
     lease_.pass_to(self_);
     listed_ = Probes::never;
+    knows_revived_ = false;
     probes_.reset(new Probes(*this, peers_, clock_, self_));
     listener_.roster_changed(roster_, self_);
 }
@@ -57,6 +58,9 @@ void Membership::tick()
     if (listed_ != Probes::never && !roster_.is_live(self_) && !is_leaving_) {
         begin_as_new_member();
     }
+    if (knows_revived_ && !is_leaving_) {
+        rejoin_after_loss();
+    }
     probes_->tick();
     reconsider();
     exchange();
@@ -74,6 +78,10 @@ void Membership::learn(Roster roster)
     if (roster.view <= roster_.view) {
         return;
     }
+    // Probes may have told of a death that a failover has taken back.
+    knows_revived_ = knows_revived_ || std::ranges::any_of(roster_.members, [&](Member const& one) {
+                         return !one.is_live() && roster.is_live(one.id);
+                     });
     roster_ = std::move(roster);
     if (listed_ == Probes::never && roster_.find(self_) != nullptr) {
         listed_ = now();

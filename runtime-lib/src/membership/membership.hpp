@@ -94,6 +94,7 @@ private:
 
     bool is_draining_ = false;
     bool is_leaving_ = false;
+    bool knows_revived_ = false; // a member that this one has given up for good
     bool is_exchanging_ = false;
     bool has_failed_ = false; // the last exchange
     std::int64_t next_beat_ = Probes::never;

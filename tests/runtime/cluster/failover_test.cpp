@@ -81,6 +81,13 @@ TEST_CASE("a member without a heartbeat is silent too", "[cluster]")
     CHECK(sim.world.run_until_whole());
 }
 
+// In these a death comes back by a probe, after the standby has forgotten it.
+TEST_CASE("a node that has given a member up joins again if that lives", "[cluster]")
+{
+    CHECK(run_workload(46'537) == "");
+    CHECK(run_workload(64'449) == "");
+}
+
 TEST_CASE("the simulator sees an acknowledged write being overwritten", "[cluster]")
 {
     Grains sim(7, 3);
