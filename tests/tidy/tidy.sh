@@ -116,7 +116,7 @@ actor: values seams observe memory scheduler message
 task: values seams memory scheduler message actor
 wire: values seams codec memory scheduler message actor
 peer: values codec seams scheduler message actor wire
-store: values seams codec
+store: values seams codec memory
 grain: values codec json seams memory scheduler message actor task store
 transport: seams
 membership: values codec seams message store peer

@@ -9,6 +9,7 @@
 #include "grain/dropped_fields.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
+#include "memory/prefault.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -164,6 +165,7 @@ void GrainActivation::restore(Grain& grain)
     if (row.revision < type_.revision && migrate(grain, row)) {
         return;
     }
+    PrefaultedHeap const heap(row.bytes.size());
     StateReader reader(std::string_view(row.bytes), type_.unknown);
     reader.read_field(reminders_tag, now_->reminders);
     grain.decode(reader);

@@ -4,9 +4,8 @@
 #include <memory>
 
 #include <sqlite3.h>
-#include <sys/mman.h>
-#include <unistd.h>
 
+#include "memory/prefault.hpp"
 #include "seams/threads.hpp"
 
 namespace janus::detail {
@@ -29,17 +28,6 @@ SqliteError error_of(sqlite3* handle, int extended_code)
 [[noreturn]] void fail(sqlite3* handle, int code)
 {
     throw error_of(handle, code);
-}
-
-// One call in place of a page fault for each 4 KiB.
-void reserve_populated(std::string& bytes, std::size_t size)
-{
-    if (size > bytes.capacity() && size > std::size_t{1} << 20) {
-        bytes.reserve(size);
-        void* first = bytes.data();
-        std::align(static_cast<std::size_t>(::getpagesize()), 1, first, size);
-        ::madvise(first, size, MADV_POPULATE_WRITE);
-    }
 }
 
 } // namespace
@@ -124,7 +112,7 @@ void SqliteConnection::read_blob(char const* table, char const* column, std::int
     std::unique_ptr<sqlite3_blob, int (*)(sqlite3_blob*)> const opened(blob, &sqlite3_blob_close);
     if (code == SQLITE_OK) {
         int const size = sqlite3_blob_bytes(blob);
-        reserve_populated(to, to.size() + static_cast<std::size_t>(size));
+        reserve_prefaulted(to, to.size() + static_cast<std::size_t>(size));
         to.resize(to.size() + static_cast<std::size_t>(size));
         code = sqlite3_blob_read(blob, to.data() + to.size() - size, size, 0);
     }

@@ -1,0 +1,43 @@
+#include "memory/prefault.hpp"
+
+#include <vector>
+
+#include <sys/mman.h>
+#include <unistd.h>
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::size_t much = std::size_t{1} << 20;
+
+void prefault(void* first, std::size_t size)
+{
+    std::align(static_cast<std::size_t>(::getpagesize()), 1, first, size);
+    ::madvise(first, size, MADV_POPULATE_WRITE);
+}
+
+} // namespace
+
+void reserve_prefaulted(std::string& bytes, std::size_t size)
+{
+    if (size > bytes.capacity() && size > much) {
+        bytes.reserve(size);
+        prefault(bytes.data(), size);
+    }
+}
+
+PrefaultedHeap::PrefaultedHeap(std::size_t size)
+{
+    constexpr std::size_t block = std::size_t{120} << 10; // a larger one is mapped by itself
+    if (size > much) {
+        std::vector<std::unique_ptr<char[]>> blocks(size / block);
+        for (auto& one : blocks) {
+            one = std::make_unique_for_overwrite<char[]>(block);
+            prefault(one.get(), block);
+        }
+        fence_ = std::move(blocks.back());
+    }
+}
+
+} // namespace janus::detail
