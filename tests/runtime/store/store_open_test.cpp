@@ -156,3 +156,29 @@ TEST_CASE("a store of format 1 is carried over when no older program uses it", "
     janus::StoreRow const row = store_calls::load(*janus::open_sqlite_store(path), {"t", "k"}).row;
     CHECK((row.etag == 4 && row.bytes.size() == 5'000 && row.checksum == 0));
 }
+
+TEST_CASE("writes find their rows when those have other numbers, or none", "[store][sqlite]")
+{
+    using namespace store_calls;
+    TemporaryFolder const folder;
+    std::string const path = folder.file("store.db");
+    janus::open_sqlite_store(path);
+    bool const is_older = GENERATE(false, true);
+    if (is_older) {
+        run_sql(path, "DROP TABLE grains; CREATE TABLE grains (type, key, etag, epoch, owner,"
+                      " write_id, revision, stored_at, bytes, checksum, next_reminder,"
+                      " PRIMARY KEY (type, key)) WITHOUT ROWID");
+    }
+    auto const store = janus::open_sqlite_store(path);
+    for (std::uint64_t etag = 0; etag < 4; ++etag) {
+        if (etag == 3 && !is_older) { // as VACUUM may: each gets the number of the other
+            run_sql(path, "UPDATE grains SET rowid = -rowid; UPDATE grains SET rowid = 3 + rowid");
+        }
+        for (std::string const key : {"a", "b"}) {
+            std::uint64_t const epoch = load(*store, {"t", key}).row.epoch;
+            commit(*store, write_of({"t", key}, etag, epoch, key + std::to_string(etag)));
+        }
+    }
+    CHECK(load(*store, {"t", "a"}).row.bytes == "a3");
+    CHECK(load(*store, {"t", "b"}).row.bytes == "b3");
+}

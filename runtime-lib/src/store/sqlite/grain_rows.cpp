@@ -6,6 +6,8 @@ namespace janus::detail {
 
 namespace {
 
+constexpr std::size_t cached_row_ids = 32'768;
+
 SqliteStatement& bind_key(SqliteStatement& statement, StoreKey const& key)
 {
     statement.reset();
@@ -26,7 +28,9 @@ ListResult keys_of(SqliteStatement& statement)
 } // namespace
 
 GrainRows::GrainRows(StoreFile& file)
-    : file_(file),
+    : file_(file), row_id_(file.has_row_ids() ? "rowid" : "1"), row_ids_(cached_row_ids),
+      find_(file.connection(),
+            ("SELECT " + row_id_ + " FROM grains WHERE type = ?1 AND key = ?2").c_str()),
       select_(file.connection(),
               "SELECT etag, epoch, owner, write_id, revision, stored_at, bytes, checksum,"
               " next_reminder FROM grains WHERE type = ? AND key = ?"),
@@ -42,9 +46,11 @@ GrainRows::GrainRows(StoreFile& file)
               " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"),
       update_plain_(
           file.connection(),
-          "UPDATE OR FAIL grains SET etag = etag + 1, write_id = ?5, revision = ?6, stored_at = ?7,"
-          " bytes = ?8, checksum = ?9 WHERE type = ?1 AND key = ?2 AND owner = ?4"
-          " AND etag = ?11 AND epoch = ?3 AND next_reminder = ?10 AND bytes > x''"),
+          ("UPDATE OR FAIL grains SET etag = etag + 1, write_id = ?5, revision = ?6,"
+           " stored_at = ?7, bytes = ?8, checksum = ?9 WHERE type = ?1 AND key = ?2 AND owner = ?4"
+           " AND etag = ?11 AND epoch = ?3 AND next_reminder = ?10 AND bytes > x'' AND ?12 = " +
+           row_id_)
+              .c_str()),
       copy_to_piece_(file.connection(), "INSERT INTO pieces SELECT type, key, 0, bytes FROM grains"
                                         " WHERE type = ?1 AND key = ?2 AND bytes > x''"),
       empty_row_(file.connection(), "UPDATE grains SET bytes = x'' WHERE type = ?1 AND key = ?2"),
@@ -120,12 +126,29 @@ bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, b
     return run(statement);
 }
 
+std::int64_t& GrainRows::cached_row_id(StoreKey const& key)
+{
+    std::hash<std::string> const hash;
+    return row_ids_[(hash(key.type) + hash(key.key)) % cached_row_ids];
+}
+
+bool GrainRows::write_plainly(StoreWrite const& write)
+{
+    std::int64_t& row_id = cached_row_id(write.key);
+    auto const update = [&] { return write_row(update_plain_.bind(12, row_id), write, false); };
+    if (row_id != 0 && update()) {
+        return true;
+    }
+    std::int64_t const found = bind_key(find_, write.key).step() ? find_.number(0) : 0;
+    find_.reset();
+    return std::exchange(row_id, found) != found && update();
+}
+
 CommitResult GrainRows::write(StoreWrite const& write)
 {
     bool const first = write.expect_etag == 0;
     bool const is_piece = write.appends || (!write.erase && write.bytes.size() >= large_value);
-    // The usual write touches neither the index of reminders nor the pieces.
-    if (!first && !is_piece && write_row(update_plain_, write, false)) {
+    if (!first && !is_piece && write_plainly(write)) {
         return {StoreStatus::done, write.expect_etag + 1};
     }
     // The row takes the place of the claim.
@@ -205,17 +228,16 @@ std::int64_t GrainRows::claimant(StoreKey const& key)
 
 bool GrainRows::run(SqliteStatement& statement)
 {
-    statement.step();
-    bool const changed = file_.connection().changes() == 1;
-    statement.reset();
-    return changed;
+    statement.run();
+    return file_.connection().changes() == 1;
 }
 
 void GrainRows::reset() noexcept
 {
     for (SqliteStatement* const statement :
-         {&select_, &take_over_, &insert_, &update_, &update_plain_, &copy_to_piece_, &empty_row_,
-          &claimant_, &claim_, &release_, &pieces_, &add_piece_, &drop_pieces_, &list_, &due_}) {
+         {&find_, &select_, &take_over_, &insert_, &update_, &update_plain_, &copy_to_piece_,
+          &empty_row_, &claimant_, &claim_, &release_, &pieces_, &add_piece_, &drop_pieces_, &list_,
+          &due_}) {
         statement->reset();
     }
 }

@@ -6,6 +6,8 @@
 // changes, so a large value and what is appended to it lie apart.
 
 #include <cstdint>
+#include <string>
+#include <vector>
 
 #include <janus/store.hpp>
 
@@ -37,12 +39,19 @@ private:
     LoadResult take_over(StoreClaim const& claim, StoreRow row);
     // True if it changed a row.
     bool write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece);
+    // The usual write touches neither the index of reminders nor the pieces. False if it is none.
+    bool write_plainly(StoreWrite const& write);
+    std::int64_t& cached_row_id(StoreKey const& key);
     // 0: nobody.
     std::int64_t claimant(StoreKey const& key);
     // True if it changed a row.
     bool run(SqliteStatement& statement);
 
     StoreFile& file_;
+    std::string const row_id_; // its expression
+    // By the hash of the key. They are hints, which spare the search in the index.
+    std::vector<std::int64_t> row_ids_;
+    SqliteStatement find_;
     SqliteStatement select_;
     SqliteStatement take_over_;
     SqliteStatement insert_;

@@ -174,6 +174,12 @@ bool SqliteStatement::step()
     return code == SQLITE_ROW;
 }
 
+void SqliteStatement::run()
+{
+    std::unique_ptr<sqlite3_stmt, int (*)(sqlite3_stmt*)> const running(statement_, &sqlite3_reset);
+    step();
+}
+
 std::int64_t SqliteStatement::number(int column) const
 {
     return sqlite3_column_int64(statement_, column);

@@ -73,6 +73,8 @@ public:
 
     // True while there is a row.
     bool step();
+    // One that gives no rows; it is reset, also if it fails.
+    void run();
     std::int64_t number(int column) const;
     std::string bytes(int column) const;
     bool is_null(int column) const;

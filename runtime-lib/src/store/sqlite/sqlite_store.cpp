@@ -44,7 +44,7 @@ void SqliteStore::run(Requests requests)
             run_one(requests[reached]);
         }
         stage = Stage::commit;
-        file_.connection().run("COMMIT");
+        commit_.run();
         return;
     } catch (SqliteError const& caught) {
         error = caught;
@@ -91,7 +91,7 @@ void SqliteStore::begin(Requests requests)
     bool const only_looks = std::all_of(requests.begin(), requests.end(), [](Request const& one) {
         return one.call == Call::read || one.call == Call::locate || one.listed;
     });
-    file_.connection().run(only_looks ? "BEGIN" : "BEGIN IMMEDIATE");
+    (only_looks ? begin_reading_ : begin_writing_).run();
 }
 
 void SqliteStore::run_one(Request& request)

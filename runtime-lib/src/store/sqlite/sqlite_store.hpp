@@ -28,6 +28,9 @@ private:
 
     StoreFile file_;
     GrainRows rows_;
+    SqliteStatement begin_reading_{file_.connection(), "BEGIN"};
+    SqliteStatement begin_writing_{file_.connection(), "BEGIN IMMEDIATE"};
+    SqliteStatement commit_{file_.connection(), "COMMIT"};
     bool syncs_ = true; // each commit
 };
 

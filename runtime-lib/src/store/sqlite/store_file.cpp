@@ -160,7 +160,7 @@ void StoreFile::create_tables()
                     " etag INTEGER NOT NULL, epoch INTEGER NOT NULL, owner INTEGER NOT NULL,"
                     " write_id INTEGER NOT NULL, revision INTEGER NOT NULL,"
                     " stored_at INTEGER NOT NULL, bytes BLOB,"
-                    " PRIMARY KEY (type, key)) WITHOUT ROWID");
+                    " PRIMARY KEY (type, key))");
 }
 
 // Columns that older programs do without, in the same store.
@@ -241,6 +241,11 @@ try {
     }
 } catch (SqliteError const&) {
     return; // the next start may be able to
+}
+
+bool StoreFile::has_row_ids()
+{
+    return connection_.number("SELECT wr FROM pragma_table_list('grains')") == 0;
 }
 
 std::int64_t StoreFile::process_id(std::int64_t number)

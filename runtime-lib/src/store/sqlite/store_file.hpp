@@ -21,6 +21,8 @@ public:
     // Any thread. The low 32 bits stay.
     void renew_number();
     bool is_alive(std::int64_t number) const { return lock_.is_held(number); }
+    // The grains of an older store have none, and stay so: it takes long to copy them all.
+    bool has_row_ids();
     // The operating system's id of a process that used the store.
     std::int64_t process_id(std::int64_t number);
 
