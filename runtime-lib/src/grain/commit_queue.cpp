@@ -74,9 +74,20 @@ void CommitQueue::send(StoreWrite write)
     write.expect_etag = etag_;
     write_id_ = write.write_id;
     sent_ = cell_.runtime->metrics.is_enabled() ? cell_.runtime->elapsed_nanoseconds() : 0;
-    store_.commit(std::move(write), [self = shared_from_this()](CommitResult result) {
-        self->committed(std::move(result));
+    if (!completions_.is_worthwhile()) {
+        return store_.commit(std::move(write), [self = shared_from_this()](CommitResult result) {
+            self->committed(std::move(result));
+        });
+    }
+    self_ = shared_from_this();
+    store_.commit(std::move(write), [this, &completions = completions_](CommitResult result) {
+        result.status == StoreStatus::done ? completions.add(*this) : complete(std::move(result));
     });
+}
+
+void CommitQueue::complete(CommitResult result)
+{
+    std::exchange(self_, nullptr)->committed(std::move(result));
 }
 
 void CommitQueue::committed(CommitResult result)

@@ -2,13 +2,14 @@
 // CommitQueue: the writes of one grain on their way to the store, with the effects that wait for
 // them. One is in flight; those of later turns merge into the next (group commit), so that a busy
 // grain does not wait for the disk after each request. If one fails, so do all behind it. The
-// grain's turn adds, the store's thread finishes and wakes the grain.
+// grain's turn adds, the store's thread or a worker finishes and wakes the grain.
 
 #include <atomic>
 #include <memory>
 
 #include <janus/store.hpp>
 
+#include "grain/completion_queue.hpp"
 #include "grain/store_trouble.hpp"
 #include "message/effect_buffer.hpp"
 #include "seams/lock.hpp"
@@ -19,8 +20,9 @@ class CommitQueue : public std::enable_shared_from_this<CommitQueue> {
 public:
     enum class State : std::uint8_t { stored, open, failed };
 
-    CommitQueue(Cell& cell, Store& store, StoreTrouble& trouble, std::uint64_t etag)
-        : cell_(cell), store_(store), trouble_(trouble), etag_(etag)
+    CommitQueue(Cell& cell, Store& store, StoreTrouble& trouble, CompletionQueue& completions,
+                std::uint64_t etag)
+        : cell_(cell), store_(store), trouble_(trouble), completions_(completions), etag_(etag)
     {}
 
     // Both take over the effects, and let them out in order when all written so far is stored.
@@ -38,12 +40,15 @@ public:
     StoreFault const& fault() const { return fault_; }
 
 private:
+    friend CompletionQueue;
+
     struct Waiting {
         StoreWrite write;
         EffectBuffer effects;
     };
 
     void send(StoreWrite write);
+    void complete(CommitResult result);
     void committed(CommitResult result);
     void looked_up(LoadResult const& result);
     void go_on();
@@ -53,8 +58,10 @@ private:
     Cell& cell_;
     Store& store_;
     StoreTrouble& trouble_;
+    CompletionQueue& completions_;
 
     // Of the write in flight.
+    std::shared_ptr<CommitQueue> self_; // for the completion queue; the grain may end meanwhile
     StoreKey key_;
     std::uint64_t etag_;
     std::uint64_t write_id_ = 0;

@@ -310,6 +310,7 @@ void GrainHost::fell_asleep() noexcept
 
 void GrainHost::close()
 {
+    completions_.close();
     std::unique_ptr<Store> store;
     {
         LockGuard const guard(store_lock_);

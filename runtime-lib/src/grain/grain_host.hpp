@@ -16,6 +16,7 @@
 #include <janus/detail/message/address.hpp>
 #include <janus/store.hpp>
 
+#include "grain/completion_queue.hpp"
 #include "grain/grain_route.hpp"
 #include "grain/name_table.hpp"
 #include "grain/store_trouble.hpp"
@@ -56,6 +57,7 @@ public:
     // Gives up what `Store::load` gave, if the store is open.
     void release(StoreKey key);
     StoreTrouble& store_trouble() noexcept { return store_trouble_; }
+    CompletionQueue& completions() noexcept { return completions_; }
     // Puts those to sleep whose idle time-out will have passed at this instant of the system.
     void sweep(std::int64_t elapsed_milliseconds);
     // Puts every grain to sleep, for good, and waits until they are, at most the time of
@@ -96,6 +98,7 @@ private:
     Lock reported_lock_;
     std::set<std::string> reported_;
     Lock store_lock_;
+    CompletionQueue completions_{runtime_};
     std::unique_ptr<Store> store_;
     RecoveringStore* recovering_ = nullptr; // a part of it
     StoreTrouble store_trouble_;

@@ -128,8 +128,8 @@ void GrainActivation::start_commit(Moment moment)
     now_->stored_at =
         write.erase ? Option<Timestamp>() : Timestamp::from_milliseconds(write.stored_at);
     if (!commits_) {
-        commits_ =
-            std::make_shared<CommitQueue>(cell_, host_.store(), host_.store_trouble(), now_->etag);
+        commits_ = std::make_shared<CommitQueue>(cell_, host_.store(), host_.store_trouble(),
+                                                 host_.completions(), now_->etag);
     }
     commits_->add(std::move(write), now_->effects);
 }

@@ -119,6 +119,7 @@ public:
     // -- idleness (`cluster.idle()`): work that is in no cell, such as a commit or a restart delay
     void begin_pending() noexcept { pending_.fetch_add(1, std::memory_order_relaxed); }
     void end_pending() noexcept;
+    std::int64_t pending() const noexcept { return pending_.load(std::memory_order_relaxed); }
     // Wakes `cell` when nothing is going on; see `check_idle`.
     void wait_for_idle(Cell& cell);
     bool is_idle_wanted() const noexcept { return idle_wanted_.load(); }

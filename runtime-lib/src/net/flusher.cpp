@@ -4,16 +4,6 @@
 
 namespace janus::detail {
 
-Flusher& Flusher::start(Runtime& runtime)
-{
-    Cell& cell = open_cell(runtime);
-    cell.owner.store(Owner::supervisor, std::memory_order_relaxed); // not to be stopped
-    auto* const made = new Flusher(cell);
-    cell.body = made;
-    runtime.ready(cell);
-    return *made;
-}
-
 void Flusher::add(std::shared_ptr<Outbox> outbox)
 {
     note_more();
@@ -29,12 +19,6 @@ void Flusher::add(std::shared_ptr<Outbox> outbox)
 std::int64_t Flusher::clock() const
 {
     return cell().runtime->elapsed_nanoseconds() - writing_;
-}
-
-Turn Flusher::handle(std::unique_ptr<Signal> signal)
-{
-    refuse_signal(*signal);
-    return Turn::goes_on;
 }
 
 bool Flusher::has_work() noexcept

@@ -5,30 +5,26 @@
 
 #include <deque>
 
-#include "actor/signal_body.hpp"
+#include "actor/service.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {
 
 class Outbox;
 
-class Flusher final : public SignalBody {
+class Flusher final : public Service {
 public:
-    static Flusher& start(Runtime& runtime);
+    using Service::Service;
 
     // Any thread. It has its first message, or one more.
     void add(std::shared_ptr<Outbox> outbox);
     void note_more() noexcept { has_more_.store(true, std::memory_order_relaxed); }
 
     std::string_view name() const noexcept override { return "flusher"; }
-    Turn begin() override { return Turn::goes_on; }
-    Turn handle(std::unique_ptr<Signal> signal) override;
     bool has_work() noexcept override;
     Turn work() override;
 
 private:
-    explicit Flusher(Cell& cell) : SignalBody(cell) {}
-
     std::int64_t clock() const;
     // Null if none is due.
     std::shared_ptr<Outbox> take(std::int64_t added_until);

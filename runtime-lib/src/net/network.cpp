@@ -137,7 +137,7 @@ Flusher* Network::next_flusher()
 {
     LockGuard const guard(lock_);
     if (flushers_.size() < runtime.workers().size()) {
-        flushers_.push_back(&Flusher::start(runtime));
+        flushers_.push_back(&start_service<Flusher>(runtime));
     }
     return flushers_.empty() ? nullptr : flushers_[sockets_.size() % flushers_.size()];
 }

@@ -2,6 +2,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <future>
+
 #include "../actor/virtual_world.hpp"
 #include "sample_grains.hpp"
 #include "store/forwarding_store.hpp"
@@ -94,6 +96,52 @@ TEST_CASE("a crash undoes its own turn, not those that are on their way", "[grai
 {
     SlowDisk disk;
     CHECK(disk.ask({1, 1, -1, 1}) == Answers{"1", "2", "3"});
+}
+
+// Keeps all commits until the test lets them through.
+struct HeldDisk final : janus::Stores {
+    static constexpr std::size_t grains = 100;
+
+    struct Store final : janus::detail::ForwardingStore {
+        HeldDisk& disk;
+        explicit Store(HeldDisk& of) : ForwardingStore(janus::open_memory_store()), disk(of) {}
+        void commit(janus::StoreWrite write, Committed done) override
+        {
+            std::lock_guard const guard(disk.lock);
+            disk.held.push_back(
+                [=, this](bool ok) { ok ? store_->commit(write, done) : done({}); });
+            if (disk.held.size() == grains) {
+                disk.all_wait.set_value();
+            }
+        }
+    };
+    std::unique_ptr<janus::Store> open(std::string const&, std::string const&) override
+    {
+        return std::make_unique<Store>(*this);
+    }
+
+    std::mutex lock;
+    std::vector<std::function<void(bool)>> held;
+    std::promise<void> all_wait;
+};
+
+TEST_CASE("of many commits under way each caller hears how its own has ended", "[grain]")
+{
+    HeldDisk disk;
+    std::future<void> const all_wait = disk.all_wait.get_future();
+    janus::ActorSystem system(sample::options_with("memory"), {.stores = &disk});
+    std::vector<std::future<bool>> answers;
+    for (std::size_t i = 0; i < disk.grains; ++i) {
+        answers.push_back(std::async(std::launch::async, [&, i] {
+            auto const account = system.grain<sample::Account>(janus::to_text(i));
+            return account.ask_blocking(AccountMsg::Deposit{1}, janus::seconds(60)).is_ok();
+        }));
+    }
+    all_wait.wait();
+    for (std::size_t i = 0; i < disk.grains; ++i) {
+        disk.held[i](i % 4 != 0);
+    }
+    CHECK(std::ranges::count_if(answers, [](auto& answer) { return answer.get(); }) == 75);
 }
 
 } // namespace commit_queue_test
