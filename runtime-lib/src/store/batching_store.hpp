@@ -27,7 +27,6 @@ public:
     void release(StoreKey key) final;
     StoreTraits traits() const final { return {true, true, max_value_, max_batch}; }
 
-protected:
     enum class Call : std::uint8_t { read, locate, claim, load, commit, release, list, due };
     // A call, and then its result.
     struct Request {
@@ -46,6 +45,7 @@ protected:
     };
     using Requests = std::span<Request>;
 
+protected:
     // `name` is for messages.
     BatchingStore(std::string name, std::size_t max_value)
         : name_(std::move(name)), max_value_(max_value)

@@ -76,9 +76,9 @@ int Pipeline::Rows::count() const
     return pq().ntuples(result_.get());
 }
 
-bool Pipeline::Rows::is_null(int column) const
+bool Pipeline::Rows::is_null(int column, int row) const
 {
-    return pq().getisnull(result_.get(), 0, column) != 0;
+    return pq().getisnull(result_.get(), row, column) != 0;
 }
 
 std::string_view Pipeline::Rows::bytes(int column, int row) const

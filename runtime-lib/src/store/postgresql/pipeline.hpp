@@ -59,7 +59,7 @@ public:
     public:
         explicit Rows(pg_result* result);
         int count() const;
-        bool is_null(int column) const;
+        bool is_null(int column, int row = 0) const;
         std::string_view bytes(int column, int row = 0) const;
         std::uint64_t number(int column, int row = 0) const;
 

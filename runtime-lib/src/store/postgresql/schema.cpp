@@ -11,12 +11,18 @@ constexpr int process_bits = 22; // all that Linux uses
 void prepare_statements(Pipeline& server)
 {
     server.prepare("claim", R"(
-        WITH made AS (INSERT INTO janus_grains (type, key, owner) SELECT $1, $2, $3
-                      WHERE $4::bigint = 0 AND $5::bigint = 0 ON CONFLICT DO NOTHING RETURNING 1),
-        taken AS (UPDATE janus_grains SET owner = $3, epoch = epoch + 1
-                  WHERE type = $1 AND key = $2 AND owner = $4 AND epoch = $5
-                      AND ($6::bigint = 0 OR pg_try_advisory_xact_lock_shared($4)) RETURNING 1)
-        SELECT FROM made UNION ALL SELECT FROM taken)");
+        WITH c(type, key, heir, owner, epoch, spares) AS (
+            SELECT * FROM unnest($1::text[], $2::bytea[], $3::int8[], $4::int8[], $5::int8[],
+                                 $6::int8[])),
+        made AS (INSERT INTO janus_grains (type, key, owner)
+                 SELECT type, key, heir FROM c WHERE owner = 0 AND epoch = 0
+                 ON CONFLICT DO NOTHING RETURNING type, key),
+        taken AS (UPDATE janus_grains g SET owner = c.heir, epoch = g.epoch + 1 FROM c
+                  WHERE g.type = c.type AND g.key = c.key AND g.owner = c.owner
+                      AND g.epoch = c.epoch
+                      AND (c.spares = 0 OR pg_try_advisory_xact_lock_shared(c.owner))
+                  RETURNING g.type, g.key)
+        SELECT * FROM made UNION ALL SELECT * FROM taken)");
     server.prepare("list", R"(
         SELECT type, key FROM janus_grains WHERE (type, key) >= ($1, $2) AND bytes IS NOT NULL
         ORDER BY type, key LIMIT $3)");
@@ -25,15 +31,17 @@ void prepare_statements(Pipeline& server)
         WHERE next_reminder > 0 AND next_reminder BETWEEN $1 AND $2
         ORDER BY next_reminder LIMIT $3)");
     server.prepare("adopt", R"(
-        INSERT INTO janus_grains AS g (type, key, owner) VALUES ($1, $2, $3)
+        INSERT INTO janus_grains AS g (type, key, owner)
+        SELECT *, $3::int8 FROM unnest($1::text[], $2::bytea[])
         ON CONFLICT (type, key) DO UPDATE SET owner = $3, epoch = g.epoch + 1
         WHERE g.owner <> $3 AND pg_try_advisory_xact_lock_shared(g.owner))");
     server.prepare("read", R"(
         SELECT owner, etag, epoch, write_id, revision, stored_at, checksum,
-            CASE WHEN owner = $3 OR $3 = 0 THEN bytes || coalesce((
+            CASE WHEN owner = reader OR reader = 0 THEN bytes || coalesce((
                 SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
-                WHERE c.type = $1 AND c.key = $2), '') END, next_reminder
-        FROM janus_grains WHERE type = $1 AND key = $2)");
+                WHERE c.type = g.type AND c.key = g.key), '') END, next_reminder, place
+        FROM unnest($1::text[], $2::bytea[], $3::int8[]) WITH ORDINALITY r(type, key, reader, place)
+        JOIN janus_grains g ON g.type = r.type AND g.key = r.key)");
     server.prepare("release", R"(
         DELETE FROM janus_grains WHERE type = $1 AND key = $2 AND owner = $3 AND etag = 0)");
 }

@@ -24,16 +24,20 @@ std::int64_t process_of(std::uint64_t owner);
 // the client of a waiting statement has gone.
 void queue_succession(Pipeline& server, std::uint64_t number);
 // Ends the owner's earlier session, so that nothing it was sent can still land, and prepares:
-//   read, adopt, release   type, key, owner
-//   claim                  the same, former owner, epoch, whether that is spared if it lives
+//   read                   arrays: type, key, reader
+//   adopt                  arrays: type, key; owner
+//   claim                  arrays: type, key, owner, former owner, epoch, whether that is spared if
+//                          it lives; gives type and key of those it has got
+//   release                type, key, owner
 //   replace, append        type, key, owner, etag, epoch, write id, revision, stored at, checksum,
 //                          bytes, next reminder
 //   replace_all            the same as arrays, but for the owner; gives the places written, from 1
 //   list                   type, key, limit
 //   due                    from, until, limit
 // `adopt` claims what has no living owner. `read` gives owner, etag, epoch, write id, revision,
-// stored at, checksum, bytes (if it is the owner's, or that is 0) and next reminder. Those that
-// write give one row if they did. Throws PostgresError, also for a server that may lose commits.
+// stored at, checksum, bytes (if the reader is the owner, or 0), next reminder and place. `replace`
+// and `append` give one row if they wrote. Throws PostgresError, also for a server that may lose
+// commits.
 void begin_session(Pipeline& server, std::uint64_t owner);
 // Until the synchronous standbys have all that was committed. A commit that was waiting for them
 // when its session ended can be read, though a failover would lose it.

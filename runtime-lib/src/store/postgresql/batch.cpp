@@ -1,0 +1,232 @@
+#include "store/postgresql/batch.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "store/postgresql/schema.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+using Array = Pipeline::Array;
+using KeyView = std::pair<std::string_view, std::string_view>;
+
+KeyView key_of(BatchingStore::Request const* request)
+{
+    return {request->write.key.type, request->write.key.key};
+}
+
+struct Keys {
+    explicit Keys(std::span<BatchingStore::Request* const> requests)
+    {
+        for (BatchingStore::Request const* const one : requests) {
+            types.add(one->write.key.type);
+            keys.add(one->write.key.key);
+        }
+    }
+
+    Array types{Array::text};
+    Array keys{Array::bytea};
+};
+
+StoreRow row_in(Pipeline::Rows const& found, int row)
+{
+    return {.has_state = !found.is_null(7, row),
+            .bytes = std::string(found.bytes(7, row)),
+            .etag = found.number(1, row),
+            .epoch = found.number(2, row),
+            .write_id = found.number(3, row),
+            .stored_at = static_cast<std::int64_t>(found.number(5, row)),
+            .revision = static_cast<std::uint32_t>(found.number(4, row)),
+            .checksum = found.number(6, row),
+            .next_reminder = static_cast<std::int64_t>(found.number(8, row)),
+            .owner = found.number(0, row)};
+}
+
+ListResult keys_in(Pipeline::Rows const& rows)
+{
+    ListResult found{StoreStatus::done};
+    for (int i = 0; i < rows.count(); ++i) {
+        found.keys.push_back({std::string(rows.bytes(0, i)), std::string(rows.bytes(1, i))});
+    }
+    return found;
+}
+
+CommitResult result_of(StoreWrite const& write, bool is_written)
+{
+    return {is_written ? StoreStatus::done : StoreStatus::conflict,
+            write.expect_etag + (is_written ? 1 : 0)};
+}
+
+} // namespace
+
+void Batch::run(BatchingStore::Requests requests)
+{
+    for (Request& request : requests) {
+        if (request.listed || gathered_.contains(key_of(&request))) {
+            queue_gathered();
+        }
+        request.listed ? queue_alone(request) : void(gathered_[key_of(&request)] = &request);
+    }
+    queue_gathered();
+    std::vector<Rows> const results = server_.run();
+    for (std::size_t i = 0; i < takers_.size(); ++i) {
+        if (takers_[i]) {
+            takers_[i](results[i]);
+        }
+    }
+    for (Request& request : requests) {
+        refuse_if_elsewhere(request);
+    }
+}
+
+void Batch::queue(char const* statement, std::initializer_list<Pipeline::Value> values,
+                  std::function<void(Rows const&)> take)
+{
+    server_.queue_prepared(statement, values);
+    takers_.push_back(std::move(take));
+}
+
+void Batch::queue_gathered()
+{
+    Group claims, loads, reads, commits;
+    for (auto const& [key, request] : std::exchange(gathered_, {})) {
+        StoreWrite const& write = request->write;
+        if (request->loaded) {
+            request->load_result = {StoreStatus::done, {}};
+            reads.push_back(request);
+        }
+        if (request->call == Call::claim || request->call == Call::load) {
+            (request->call == Call::claim ? claims : loads).push_back(request);
+        } else if (request->committed && !write.appends && !write.restores &&
+                   write.bytes.size() < large_value) {
+            commits.push_back(request);
+        } else if (!request->loaded) {
+            queue_alone(*request);
+        }
+    }
+    queue_claims(claims);
+    queue_loads(loads);
+    queue_reads(reads);
+    queue_commits(commits);
+}
+
+void Batch::queue_claims(Group const& claims)
+{
+    if (claims.empty()) {
+        return;
+    }
+    Keys const rows(claims);
+    Array heirs, owners, epochs, spares;
+    for (Request* const one : claims) {
+        heirs.add(one->to);
+        owners.add(one->from);
+        epochs.add(one->write.epoch);
+        spares.add(std::uint64_t{one->spares_living});
+        one->load_result.status = StoreStatus::conflict;
+    }
+    queue("claim", {rows.types, rows.keys, heirs, owners, epochs, spares},
+          [claims](Rows const& got) {
+              for (int row = 0; row < got.count(); ++row) {
+                  KeyView const key{got.bytes(0, row), got.bytes(1, row)};
+                  (*std::ranges::lower_bound(claims, key, {}, key_of))->load_result.status =
+                      StoreStatus::done;
+              }
+          });
+}
+
+void Batch::queue_loads(Group const& loads)
+{
+    if (!loads.empty()) {
+        Keys const rows(loads);
+        queue("adopt", {rows.types, rows.keys, owner_});
+    }
+}
+
+void Batch::queue_reads(Group const& reads)
+{
+    if (reads.empty()) {
+        return;
+    }
+    Keys const rows(reads);
+    Array readers;
+    for (Request const* const one : reads) {
+        readers.add(one->call == Call::read ? 0 : owner_);
+    }
+    queue("read", {rows.types, rows.keys, readers}, [reads](Rows const& found) {
+        for (int row = 0; row < found.count(); ++row) {
+            reads[found.number(9, row) - 1]->load_result.row = row_in(found, row);
+        }
+    });
+}
+
+void Batch::queue_commits(Group const& commits)
+{
+    if (constexpr std::size_t fewest = 8; commits.size() < fewest) {
+        return void(std::ranges::for_each(commits, [this](Request* one) { queue_alone(*one); }));
+    }
+    Keys const rows(commits);
+    Array etags, epochs, ids, revisions, times, checksums, bytes(Array::bytea), reminders;
+    for (Request* const one : commits) {
+        StoreWrite const& write = one->write;
+        etags.add(write.expect_etag);
+        epochs.add(write.epoch);
+        ids.add(write.write_id);
+        revisions.add(write.revision);
+        times.add(static_cast<std::uint64_t>(write.stored_at));
+        checksums.add(write.checksum);
+        bytes.add(write.erase ? Pipeline::Value(nullptr) : write.bytes);
+        reminders.add(static_cast<std::uint64_t>(write.next_reminder));
+        one->commit_result = result_of(write, false);
+    }
+    queue("replace_all",
+          {rows.types, rows.keys, owner_, etags, epochs, ids, revisions, times, checksums, bytes,
+           reminders},
+          [commits](Rows const& written) {
+              for (int row = 0; row < written.count(); ++row) {
+                  Request& one = *commits[written.number(0, row) - 1];
+                  one.commit_result = result_of(one.write, true);
+              }
+          });
+}
+
+void Batch::queue_alone(Request& request)
+{
+    StoreWrite const& write = request.write;
+    auto const& [type, key] = write.key;
+    auto const reminder = static_cast<std::uint64_t>(write.next_reminder);
+    if (request.call == Call::commit) {
+        queue(write.restores  ? "restore"
+              : write.appends ? "append"
+                              : "replace",
+              {type, key, owner_, write.expect_etag, write.epoch, write.write_id, write.revision,
+               static_cast<std::uint64_t>(write.stored_at), write.checksum,
+               write.erase ? Pipeline::Value(nullptr) : write.bytes, reminder},
+              [&request](Rows const& written) {
+                  request.commit_result = result_of(request.write, written.count() == 1);
+              });
+    } else if (request.call == Call::release) {
+        queue("release", {type, key, owner_});
+    } else if (request.call == Call::list) {
+        queue("list", {type, key, request.limit},
+              [&request](Rows const& found) { request.list_result = keys_in(found); });
+    } else {
+        queue("due", {request.from, reminder, request.limit}, [&request](Rows const& found) {
+            request.list_result = keys_in(found);
+            request.list_result.last_due = static_cast<std::int64_t>(
+                found.count() == 0 ? 0 : found.number(2, found.count() - 1));
+        });
+    }
+}
+
+void Batch::refuse_if_elsewhere(Request& request) const
+{
+    std::uint64_t const owner = request.load_result.row.owner;
+    if (request.call == Call::load ? owner != owner_
+                                   : request.spares_living && owner != 0 && owner == request.from) {
+        request.load_result = {StoreStatus::elsewhere, {}, process_of(owner)};
+    }
+}
+
+} // namespace janus::detail
