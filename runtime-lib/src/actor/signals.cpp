@@ -175,11 +175,16 @@ Turn handle_signals(Cell& cell)
     // Newest first; handle them in the order they were posted.
     Signal* newest = cell.signals.exchange(nullptr, std::memory_order_acq_rel);
     Signal* oldest = nullptr;
-    while (newest != nullptr) {
+    std::uint64_t count = 0;
+    for (; newest != nullptr; ++count) {
         Signal* const following = newest->next;
         newest->next = oldest;
         oldest = newest;
         newest = following;
+    }
+    // Else a peer that forwards many would seem to compute, and worth a core of its own.
+    if (Worker* const worker = current().worker) {
+        worker->count_messages(count - 1);
     }
     while (oldest != nullptr) {
         std::unique_ptr<Signal> signal(std::exchange(oldest, oldest->next));

@@ -138,9 +138,7 @@ void show_consumed(Cell& cell) noexcept
     cell.backlog.store(cell.backlog.load(std::memory_order_relaxed) - consumed,
                        std::memory_order_relaxed);
     if (now.worker != nullptr) {
-        std::atomic<std::uint64_t>& messages = now.worker->messages;
-        messages.store(messages.load(std::memory_order_relaxed) + messages_of(consumed),
-                       std::memory_order_relaxed);
+        now.worker->count_messages(messages_of(consumed));
     }
 }
 

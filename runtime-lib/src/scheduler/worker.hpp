@@ -62,6 +62,12 @@ struct alignas(128) Worker {
         return tail.load(std::memory_order_relaxed) - head.load(std::memory_order_relaxed);
     }
 
+    // Only on its own thread.
+    void count_messages(std::uint64_t more) noexcept
+    {
+        messages.store(messages.load(std::memory_order_relaxed) + more, std::memory_order_relaxed);
+    }
+
     // Only in a turn of its own.
     bool is_empty() noexcept
     {
