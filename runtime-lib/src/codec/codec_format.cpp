@@ -1,14 +1,23 @@
 #include <janus/detail/codec/codec_format.hpp>
 
+#include <algorithm>
+
+#include <boost/endian/conversion.hpp>
+
 namespace janus::detail {
 
-void append_varint(std::string& out, u128 value)
+void append_long_varint(std::string& out, u128 value)
 {
-    while (value >= 0x80) {
-        out += static_cast<char>(static_cast<unsigned>(value & 0x7F) | 0x80u);
-        value >>= 7;
+    for (; value >> 56 != 0; value >>= 7) {
+        out += static_cast<char>(value | 0x80);
     }
-    out += static_cast<char>(value);
+    std::uint64_t bytes = 0;
+    int count = 0;
+    auto rest = static_cast<std::uint64_t>(value);
+    for (; rest >= 0x80; rest >>= 7) {
+        bytes |= ((rest & 0x7F) | 0x80) << 8 * count++;
+    }
+    append_fixed(out, bytes | rest << 8 * count, count + 1);
 }
 
 void append_counted(std::string& out, std::string_view bytes)
@@ -19,9 +28,8 @@ void append_counted(std::string& out, std::string_view bytes)
 
 void append_fixed(std::string& out, std::uint64_t value, int bytes)
 {
-    for (int i = 0; i < bytes; ++i) {
-        out += static_cast<char>((value >> (8 * i)) & 0xFF);
-    }
+    std::uint64_t const little = boost::endian::native_to_little(value);
+    out.append(reinterpret_cast<char const*>(&little), static_cast<std::size_t>(bytes));
 }
 
 void ByteCursor::fail()
@@ -33,20 +41,24 @@ void ByteCursor::fail()
 // Refuses bits beyond the 128th and forms longer than needed: one value has one encoding.
 u128 ByteCursor::long_varint()
 {
-    u128 value = 0;
-    for (std::size_t i = 0; i < rest_.size() && i < 19; ++i) {
+    std::uint64_t low = 0; // of the first nine bytes, which is all that most have
+    u128 high = 0;
+    for (std::size_t i = 0; i < std::min<std::size_t>(rest_.size(), 19); ++i) {
         auto const byte = static_cast<unsigned char>(rest_[i]);
-        u128 const bits = byte & 0x7F;
-        if (i == 18 && bits > 3) {
+        std::uint64_t const bits = byte & 0x7F;
+        if (i < 9) [[likely]] {
+            low |= bits << (7 * i);
+        } else if (i < 18 || bits <= 3) {
+            high |= u128{bits} << (7 * i);
+        } else {
             break;
         }
-        value |= i < 9 ? u128{static_cast<std::uint64_t>(bits) << (7 * i)} : bits << (7 * i);
         if ((byte & 0x80) == 0) {
             if (i > 0 && byte == 0) {
                 break;
             }
             rest_.remove_prefix(i + 1);
-            return value;
+            return high | low;
         }
     }
     fail();
@@ -68,19 +80,7 @@ std::uint64_t ByteCursor::fixed(int bytes)
     return value;
 }
 
-std::string_view ByteCursor::counted()
-{
-    u128 const size = varint();
-    if (failed_ || size > rest_.size()) {
-        fail();
-        return {};
-    }
-    std::string_view const taken = rest_.substr(0, static_cast<std::size_t>(size));
-    rest_.remove_prefix(taken.size());
-    return taken;
-}
-
-void ByteCursor::skip(WireKind kind)
+void ByteCursor::skip_other(WireKind kind)
 {
     for (int depth = 0; kind == WireKind::some; ++depth) {
         u128 const inner = varint();

@@ -81,24 +81,18 @@ Envelope* make_default(WireMessage const& type)
 
 EncodedMessage encode_message(Envelope& envelope, ReferenceTable& table)
 {
-    EncodedMessage message;
     WireMessage const* const type = envelope.operations->wire;
     if (type == nullptr || !type->can_travel()) {
-        message.reason = "has no wire form";
-        return message;
+        return {nullptr, {}, {}, "has no wire form"};
     }
     ValueWriter writer(table);
     writer.field(wire_field::content, envelope.payload(), type->type);
     write_request(writer, envelope, table);
     writer.write_calls();
     if (writer.failed()) {
-        message.reason = writer.reason();
-        return message;
+        return {nullptr, {}, {}, writer.reason()};
     }
-    message.type = type;
-    message.bytes = writer.take_bytes();
-    message.calls = writer.take_calls();
-    return message;
+    return {type, writer.take_bytes(), writer.take_calls(), {}};
 }
 
 DecodedMessage decode_message(std::string_view bytes, WireMessage const& type,

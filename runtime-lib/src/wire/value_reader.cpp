@@ -107,35 +107,35 @@ void ValueReader::charge(std::size_t bytes)
     }
 }
 
-bool ValueReader::next(Field& found)
+[[gnu::always_inline]] inline bool ValueReader::next(Field& found)
 {
     if (rest_.at_end() || failed()) {
         return false;
     }
     u128 const key = rest_.varint();
     found.kind = static_cast<WireKind>(key & 7);
-    std::string_view const value = rest_.rest();
+    char const* const value = rest_.rest().data();
     rest_.skip(found.kind);
     if (rest_.failed() || key >> 32 != 0 || key >> 3 == 0) {
         fail("is damaged");
         return false;
     }
     found.tag = static_cast<std::uint32_t>(key >> 3);
-    found.value = value.substr(0, value.size() - rest_.rest().size());
+    found.value = {value, rest_.rest().data()};
     return true;
 }
 
 // Fields normally come in the order they are asked for; else it begins at the front again.
-bool ValueReader::find(std::uint32_t tag, Field& found)
+[[gnu::always_inline]] inline bool ValueReader::find(std::uint32_t tag, Field& found)
 {
-    ByteCursor const begun = rest_;
+    std::size_t const begun = rest_.rest().size();
     while (next(found)) {
         if (found.tag == tag) {
             return true;
         }
     }
     rest_ = ByteCursor(record_);
-    while (rest_.rest().size() > begun.rest().size() && next(found)) {
+    while (rest_.rest().size() > begun && next(found)) {
         if (found.tag == tag) {
             return true;
         }
@@ -397,6 +397,9 @@ void ValueReader::read_guarded(std::string_view name, void* value, WireType cons
 
 void ValueReader::read_calls()
 {
+    if (Field found; !find(field_tag(wire_field::calls), found)) {
+        return;
+    }
     List<std::uint64_t> numbers;
     read(wire_field::calls, numbers);
     if (static_cast<std::size_t>(numbers.len()) > max_message_calls) {

@@ -44,7 +44,11 @@ constexpr std::uint32_t field_tag(std::string_view name)
     return tag == 0 ? 1 : tag;
 }
 
-void append_varint(std::string& out, u128 value);
+void append_long_varint(std::string& out, u128 value);
+inline void append_varint(std::string& out, u128 value)
+{
+    value < 0x80 ? out.push_back(static_cast<char>(value)) : append_long_varint(out, value);
+}
 // A varint length and the bytes.
 void append_counted(std::string& out, std::string_view bytes);
 void append_fixed(std::string& out, std::uint64_t value, int bytes);
@@ -76,9 +80,19 @@ public:
     }
     std::uint64_t fixed(int bytes);
     // A varint length and so many bytes.
-    std::string_view counted();
+    std::string_view counted()
+    {
+        u128 const size = varint();
+        if (size > rest_.size()) {
+            fail();
+            return {};
+        }
+        std::string_view const taken(rest_.data(), static_cast<std::size_t>(size));
+        rest_.remove_prefix(taken.size());
+        return taken;
+    }
     // Steps over a value; nesting below it is not looked at.
-    void skip(WireKind kind);
+    void skip(WireKind kind) { kind == WireKind::bytes ? void(counted()) : skip_other(kind); }
 
     bool at_end() const { return rest_.empty(); }
     bool failed() const { return failed_; }
@@ -87,6 +101,7 @@ public:
 
 private:
     u128 long_varint();
+    void skip_other(WireKind kind);
 
     std::string_view rest_;
     bool failed_ = false;
