@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # What it costs to be several processes on one machine, in microseconds: the median and the worst of
 # some rounds, in turn with a peer where there is one. `./dev bench cluster` calls it.
+# FAILOVERS=100 gives so many rounds to those.
 #   cluster.sh BUILD [--rounds N] [--json FILE]
 set -euo pipefail
 
@@ -12,6 +13,7 @@ bin="${builds[now]}/bin" work="$(mktemp -d -p /var/tmp)"
 postgresql() { bash "$here/../tests/harness/postgresql.sh" "$1" "$work" "${@:2}"; }
 trap 'kill_nodes; postgresql kill >/dev/null || true; rm -rf "$work"' EXIT
 cd "$work"
+failovers=${FAILOVERS:-$rounds}
 export JANUS_STORE=store.db
 node=("$bin/cluster_node" --cluster bench --listen 127.0.0.1:0)
 
@@ -49,6 +51,15 @@ cold_start() {
     kill_nodes
 }
 
+# In pipelines of 100, from a table as large as that of the grains.
+postgresql_reads() {
+    {
+        printf '%s\n' '\set first random(0, 199)' '\startpipeline'
+        seq -f "SELECT * FROM rows WHERE type = 'a' AND key = :first + %g;" 1 200 20000
+        printf '%s\n' '\endpipeline'
+    } | pgbench -n -M prepared -T 1 -f - "$JANUS_STORE" | awk '/^tps/ { print 1e4 / $3 }'
+}
+
 row() { # TITLE OURS [THEIRS]
     local round figures
     rm -f ours theirs
@@ -72,12 +83,18 @@ row "ask with TLS" "janus ask --tls tls"
 row "send with TLS" "janus send --tls tls"
 row "local message, beside no --cluster" "local_ping --cluster bench" local_ping
 row "move 4 KiB, beside a round trip and a commit" "janus move" "janus write"
-row "SQLite: writes again after kill -9" "failover KILL"
-alone fill 1000000 >/dev/null
+rounds=$failovers row "SQLite: writes again after kill -9" "failover KILL"
+alone fill 1000000
 row "wake a stored grain, beside no --cluster" "janus wake" "alone wake"
+row "the same once the row names its node" "janus wake-again" "alone wake-again"
 row "first answer of 3 new nodes, a million grains" cold_start
 postgresql start || exit 0
 JANUS_STORE="postgresql:///postgres?user=janus&host=$work"
 row "PostgreSQL: move, beside a round trip and a commit" "janus move" "janus write"
-row "PostgreSQL: writes again after kill -9" "failover KILL"
-row "PostgreSQL: writes again after a silent node" "failover STOP"
+rounds=$failovers row "PostgreSQL: writes again after kill -9" "failover KILL"
+rounds=$failovers row "PostgreSQL: writes again after a silent node" "failover STOP"
+alone fill 100000
+postgresql sql "CREATE TABLE rows AS SELECT 'a' AS type, key, 0 AS etag, repeat('x', 32) AS bytes
+    FROM generate_series(1, 100000) key; ALTER TABLE rows ADD PRIMARY KEY (type, key)"
+row "PostgreSQL: wake a stored grain, beside its read" "janus wake" postgresql_reads
+row "PostgreSQL: likewise once the row names its node" "janus wake-again" postgresql_reads
