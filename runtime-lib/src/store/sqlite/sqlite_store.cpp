@@ -7,6 +7,7 @@
 
 #include <sqlite3.h>
 
+#include "store/sqlite/gathered_writes.hpp"
 #include "store/sqlite/store_fault.hpp"
 #include "store/sqlite/stored_types.hpp"
 
@@ -44,8 +45,7 @@ void SqliteStore::run(Requests requests)
             run_one(requests[reached]);
         }
         stage = Stage::commit;
-        commit_.run();
-        return;
+        return commit_transaction();
     } catch (SqliteError const& caught) {
         error = caught;
     } catch (std::bad_alloc const&) {
@@ -92,6 +92,15 @@ void SqliteStore::begin(Requests requests)
         return one.call == Call::read || one.call == Call::locate || one.listed;
     });
     (only_looks ? begin_reading_ : begin_writing_).run();
+}
+
+void SqliteStore::commit_transaction()
+{
+    std::optional<GatheredWrites> gathered;
+    if (syncs_) {
+        gathered.emplace(file_.connection().handle(), log_buffer_);
+    }
+    commit_.run();
 }
 
 void SqliteStore::run_one(Request& request)

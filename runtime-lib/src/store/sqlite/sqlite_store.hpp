@@ -24,6 +24,7 @@ private:
     void run_each(Requests requests, bool was_open);
     void begin(Requests requests);
     void run_one(Request& request);
+    void commit_transaction();
     void roll_back();
 
     StoreFile file_;
@@ -31,6 +32,7 @@ private:
     SqliteStatement begin_reading_{file_.connection(), "BEGIN"};
     SqliteStatement begin_writing_{file_.connection(), "BEGIN IMMEDIATE"};
     SqliteStatement commit_{file_.connection(), "COMMIT"};
+    std::string log_buffer_;
     bool syncs_ = true; // each commit
 };
 

@@ -1,0 +1,73 @@
+#include "store/sqlite/gathered_writes.hpp"
+
+#include <utility>
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::size_t largest_write = 0x1FFFF; // that SQLite's files take
+
+} // namespace
+
+GatheredWrites& GatheredWrites::of(sqlite3_file* log)
+{
+    return static_cast<GatheredWrites&>(const_cast<sqlite3_io_methods&>(*log->pMethods));
+}
+
+// Whatever else is done with the file ends the gathering.
+template <auto method, class... Arguments>
+int GatheredWrites::flush_and_call(sqlite3_file* log, Arguments... arguments)
+{
+    GatheredWrites& self = of(log);
+    int const code = self.flush();
+    self.end();
+    return code != SQLITE_OK ? code : (log->pMethods->*method)(log, arguments...);
+}
+
+GatheredWrites::GatheredWrites(sqlite3* database, std::string& buffer) : buffer_(buffer)
+{
+    buffer_.clear();
+    buffer_.reserve(largest_write);
+    sqlite3_file_control(database, "main", SQLITE_FCNTL_JOURNAL_POINTER, &log_);
+    if (log_ == nullptr || log_->pMethods == nullptr) { // no log is open
+        return;
+    }
+    sqlite3_io_methods& own = *this;
+    own = *(real_ = std::exchange(log_->pMethods, &own));
+    xWrite = [](sqlite3_file* log, auto... what) { return of(log).write(what...); };
+    xSync = &flush_and_call<&sqlite3_io_methods::xSync>;
+    xRead = &flush_and_call<&sqlite3_io_methods::xRead>;
+    xFileSize = &flush_and_call<&sqlite3_io_methods::xFileSize>;
+    xTruncate = &flush_and_call<&sqlite3_io_methods::xTruncate>;
+}
+
+int GatheredWrites::write(void const* bytes, int size, sqlite3_int64 offset)
+{
+    auto const count = static_cast<std::size_t>(size);
+    if (offset != end_ || buffer_.size() + count > largest_write) {
+        if (int const code = flush(); code != SQLITE_OK) {
+            return code;
+        }
+    }
+    buffer_.append(static_cast<char const*>(bytes), count);
+    end_ = offset + size;
+    return SQLITE_OK;
+}
+
+int GatheredWrites::flush()
+{
+    auto const size = static_cast<int>(buffer_.size());
+    int const code = size == 0 ? SQLITE_OK : real_->xWrite(log_, buffer_.data(), size, end_ - size);
+    buffer_.clear();
+    return code;
+}
+
+void GatheredWrites::end()
+{
+    if (real_ != nullptr && log_->pMethods == this) {
+        log_->pMethods = real_;
+    }
+}
+
+} // namespace janus::detail
