@@ -4,6 +4,7 @@
 
 #include "postgresql_server.hpp"
 #include "store/member_table.hpp"
+#include "store/postgresql/schema.hpp"
 #include "store_calls.hpp"
 
 namespace postgresql_test {
@@ -149,6 +150,27 @@ TEST_CASE("a row that the server refuses fails alone", "[store]")
     }
     CHECK(load(*store, {"t", "37"}).fault.of_row);
     CHECK(done == 99);
+}
+
+TEST_CASE("batches look their keys up, also in tables that were nearly empty", "[store]")
+{
+    PostgresqlServer server;
+    janus::detail::Pipeline session(server.url());
+    janus::detail::create_tables(session);
+    session.queue("INSERT INTO janus_grains (type, key, owner) VALUES ('t', 'k', 1)");
+    session.queue("INSERT INTO janus_changes VALUES ('t', 'k', 1, '')");
+    session.queue("ANALYZE janus_grains, janus_changes");
+    session.run();
+    janus::detail::begin_session(session, 1);
+    for (auto const& [name, parameters] :
+         {std::pair{"read", 3}, {"claim", 6}, {"replace_all", 11}}) {
+        std::string sql = std::string("EXPLAIN (FORMAT YAML) EXECUTE ") + name + "(NULL";
+        for (int i = 1; i < parameters; ++i) {
+            sql += ", NULL";
+        }
+        session.queue((sql + ')').c_str());
+        CHECK_THAT(std::string(session.run()[0].bytes(0)), !Contains("Join Filter"));
+    }
 }
 
 TEST_CASE("programs that start together make the tables once", "[store]")

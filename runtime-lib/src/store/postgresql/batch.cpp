@@ -67,7 +67,11 @@ void Batch::run(BatchingStore::Requests requests)
         if (request.listed || gathered_.contains(key_of(&request))) {
             queue_gathered();
         }
-        request.listed ? queue_alone(request) : void(gathered_[key_of(&request)] = &request);
+        if (request.listed) {
+            queue_alone(request);
+        } else {
+            gathered_[key_of(&request)] = &request;
+        }
     }
     queue_gathered();
     std::vector<Rows> const results = server_.run();
@@ -164,7 +168,8 @@ void Batch::queue_reads(Group const& reads)
 void Batch::queue_commits(Group const& commits)
 {
     if (constexpr std::size_t fewest = 8; commits.size() < fewest) {
-        return void(std::ranges::for_each(commits, [this](Request* one) { queue_alone(*one); }));
+        std::ranges::for_each(commits, [this](Request* one) { queue_alone(*one); });
+        return;
     }
     Keys const rows(commits);
     Array etags, epochs, ids, revisions, times, checksums, bytes(Array::bytea), reminders;
@@ -211,7 +216,7 @@ void Batch::queue_alone(Request& request)
     } else if (request.call == Call::list) {
         queue("list", {type, key, request.limit},
               [&request](Rows const& found) { request.list_result = keys_in(found); });
-    } else {
+    } else if (request.call == Call::due) {
         queue("due", {request.from, reminder, request.limit}, [&request](Rows const& found) {
             request.list_result = keys_in(found);
             request.list_result.last_due = static_cast<std::int64_t>(

@@ -8,6 +8,8 @@ namespace {
 
 constexpr int process_bits = 22; // all that Linux uses
 
+// Joins say `= ANY`, which leaves the planner no choice but to look each key up. With `=` it walks
+// the whole index if the table was small when it was analysed (PostgreSQL 15), and keeps that plan.
 void prepare_statements(Pipeline& server)
 {
     server.prepare("claim", R"(
@@ -18,7 +20,7 @@ void prepare_statements(Pipeline& server)
                  SELECT type, key, heir FROM c WHERE owner = 0 AND epoch = 0
                  ON CONFLICT DO NOTHING RETURNING type, key),
         taken AS (UPDATE janus_grains g SET owner = c.heir, epoch = g.epoch + 1 FROM c
-                  WHERE g.type = c.type AND g.key = c.key AND g.owner = c.owner
+                  WHERE g.type = ANY (ARRAY[c.type]) AND g.key = c.key AND g.owner = c.owner
                       AND g.epoch = c.epoch
                       AND (c.spares = 0 OR pg_try_advisory_xact_lock_shared(c.owner))
                   RETURNING g.type, g.key)
@@ -41,7 +43,7 @@ void prepare_statements(Pipeline& server)
                 SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
                 WHERE c.type = g.type AND c.key = g.key), '') END, next_reminder, place
         FROM unnest($1::text[], $2::bytea[], $3::int8[]) WITH ORDINALITY r(type, key, reader, place)
-        JOIN janus_grains g ON g.type = r.type AND g.key = r.key)");
+        JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key)");
     server.prepare("release", R"(
         DELETE FROM janus_grains WHERE type = $1 AND key = $2 AND owner = $3 AND etag = 0)");
 }
@@ -83,10 +85,10 @@ void prepare_commits(Pipeline& server)
             FROM unnest($1::text[], $2::bytea[], $4::int8[], $5::int8[], $6::int8[], $7::int8[],
                         $8::int8[], $9::int8[], $10::bytea[], $11::int8[]) WITH ORDINALITY
                 AS w(type, key, etag, epoch, id, revision, at, checksum, bytes, reminder, place)
-            WHERE g.type = w.type AND g.key = w.key AND g.owner = $3 AND g.etag = w.etag
-                AND g.epoch = w.epoch RETURNING g.type, g.key, w.place),
+            WHERE g.type = ANY (ARRAY[w.type]) AND g.key = w.key AND g.owner = $3
+                AND g.etag = w.etag AND g.epoch = w.epoch RETURNING g.type, g.key, w.place),
         dropped AS (DELETE FROM janus_changes c USING written w
-                    WHERE c.type = w.type AND c.key = w.key)
+                    WHERE c.type = ANY (ARRAY[w.type]) AND c.key = w.key)
         SELECT place FROM written)");
 }
 
