@@ -184,7 +184,7 @@ Turn handle_signals(Cell& cell)
     }
     // Else a peer that forwards many would seem to compute, and worth a core of its own.
     if (Worker* const worker = current().worker) {
-        worker->count_messages(count - 1);
+        worker->count_messages(count - 1); // the first counts as the turn
     }
     while (oldest != nullptr) {
         std::unique_ptr<Signal> signal(std::exchange(oldest, oldest->next));

@@ -14,12 +14,15 @@ public:
     bool has_work() noexcept override { return queue_.has_work(); }
     Turn work() override
     {
-        queue_.complete_all();
-        return Turn::goes_on;
+        queue_.swap_with(running_);
+        complete(running_);
+        current().worker->push_back(cell()); // behind those it has woken
+        return Turn::over;
     }
 
 private:
     CompletionQueue& queue_;
+    std::vector<CommitQueue*> running_; // it changes places with the waiting, and keeps its memory
 };
 
 bool CompletionQueue::is_worthwhile() const
@@ -44,11 +47,13 @@ void CompletionQueue::add(CommitQueue& commits)
 
 void CompletionQueue::close()
 {
+    std::vector<CommitQueue*> left;
     {
         LockGuard const guard(lock_);
         is_closed_ = true;
+        left.swap(waiting_);
     }
-    complete_all();
+    complete(left);
 }
 
 bool CompletionQueue::has_work()
@@ -57,16 +62,18 @@ bool CompletionQueue::has_work()
     return !waiting_.empty();
 }
 
-void CompletionQueue::complete_all()
+void CompletionQueue::swap_with(std::vector<CommitQueue*>& empty)
 {
-    {
-        LockGuard const guard(lock_);
-        running_.swap(waiting_);
-    }
-    for (CommitQueue* const commits : running_) {
+    LockGuard const guard(lock_);
+    waiting_.swap(empty);
+}
+
+void CompletionQueue::complete(std::vector<CommitQueue*>& all)
+{
+    for (CommitQueue* const commits : all) {
         commits->complete({StoreStatus::done});
     }
-    running_.clear();
+    all.clear();
 }
 
 } // namespace janus::detail

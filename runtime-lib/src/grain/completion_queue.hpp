@@ -17,7 +17,7 @@ class CompletionQueue {
 public:
     explicit CompletionQueue(Runtime& runtime) : runtime_(runtime) {}
 
-    // So many writes are under way that the store's thread has better things to do.
+    // So much is under way that the store's thread has better things to do.
     bool is_worthwhile() const;
     // Its write is stored. Any thread.
     void add(CommitQueue& commits);
@@ -28,14 +28,14 @@ private:
     class Runner;
 
     bool has_work();
-    void complete_all();
+    void swap_with(std::vector<CommitQueue*>& empty);
+    static void complete(std::vector<CommitQueue*>& all);
 
     Runtime& runtime_;
     Lock lock_;
     Cell* runner_ = nullptr; // made when first needed
     bool is_closed_ = false;
     std::vector<CommitQueue*> waiting_;
-    std::vector<CommitQueue*> running_; // they change places, and keep their memory
 };
 
 } // namespace janus::detail

@@ -1,5 +1,7 @@
 #include "memory/prefault.hpp"
 
+#include <algorithm>
+#include <new>
 #include <vector>
 
 #include <sys/mman.h>
@@ -30,14 +32,19 @@ void reserve_prefaulted(std::string& bytes, std::size_t size)
 PrefaultedHeap::PrefaultedHeap(std::size_t size)
 {
     constexpr std::size_t block = std::size_t{120} << 10; // a larger one is mapped by itself
-    if (size > much) {
-        std::vector<std::unique_ptr<char[]>> blocks(size / block);
-        for (auto& one : blocks) {
-            one = std::make_unique_for_overwrite<char[]>(block);
-            prefault(one.get(), block);
-        }
-        fence_ = std::move(blocks.back());
+    constexpr std::size_t most = 128 * much;              // they may be of no use
+    if (size <= much) {
+        return;
     }
+    std::vector<std::unique_ptr<char[]>> blocks(std::min(size, most) / block);
+    for (auto& one : blocks) {
+        one.reset(new (std::nothrow) char[block]);
+        if (one == nullptr) {
+            return;
+        }
+        prefault(one.get(), block);
+    }
+    fence_ = std::move(blocks.back());
 }
 
 } // namespace janus::detail

@@ -125,7 +125,7 @@ struct HeldDisk final : janus::Stores {
     std::promise<void> all_wait;
 };
 
-TEST_CASE("of many commits under way each caller hears how its own has ended", "[grain]")
+TEST_CASE("of many commits under way those that fail fail alone", "[grain]")
 {
     HeldDisk disk;
     std::future<void> const all_wait = disk.all_wait.get_future();

@@ -7,6 +7,7 @@ namespace janus::detail {
 namespace {
 
 constexpr std::size_t largest_write = 0x1FFFF; // that SQLite's files take
+constexpr sqlite3_int64 header_size = 32;
 
 } // namespace
 
@@ -15,14 +16,17 @@ GatheredWrites& GatheredWrites::of(sqlite3_file* log)
     return static_cast<GatheredWrites&>(const_cast<sqlite3_io_methods&>(*log->pMethods));
 }
 
-// Whatever else is done with the file ends the gathering.
+// Whatever else is done with the file ends the gathering, unless no page has been written yet: a
+// log that begins anew syncs its header first.
 template <auto method, class... Arguments>
 int GatheredWrites::flush_and_call(sqlite3_file* log, Arguments... arguments)
 {
     GatheredWrites& self = of(log);
     int const code = self.flush();
-    self.end();
-    return code != SQLITE_OK ? code : (log->pMethods->*method)(log, arguments...);
+    if (self.end_ > header_size) {
+        self.end();
+    }
+    return code != SQLITE_OK ? code : (self.real_->*method)(log, arguments...);
 }
 
 GatheredWrites::GatheredWrites(sqlite3* database, std::string& buffer) : buffer_(buffer)

@@ -84,6 +84,7 @@ void SqliteStore::begin(Requests requests)
     bool const syncs = std::any_of(requests.begin(), requests.end(),
                                    [](Request const& request) { return bool(request.committed); });
     if (syncs != syncs_) {
+        syncs_.reset(); // one that fails may have had its effect
         file_.connection().run(syncs ? "PRAGMA synchronous=FULL" : "PRAGMA synchronous=NORMAL");
         syncs_ = syncs;
     }
@@ -97,7 +98,7 @@ void SqliteStore::begin(Requests requests)
 void SqliteStore::commit_transaction()
 {
     std::optional<GatheredWrites> gathered;
-    if (syncs_) {
+    if (*syncs_) {
         gathered.emplace(file_.connection().handle(), log_buffer_);
     }
     commit_.run();

@@ -33,7 +33,7 @@ private:
     SqliteStatement begin_writing_{file_.connection(), "BEGIN IMMEDIATE"};
     SqliteStatement commit_{file_.connection(), "COMMIT"};
     std::string log_buffer_;
-    bool syncs_ = true; // each commit
+    std::optional<bool> syncs_ = true; // each commit
 };
 
 } // namespace janus::detail
