@@ -64,4 +64,18 @@ std::optional<Frame> FrameReader::next()
                  rest.substr(length_size + 1, length - 1)};
 }
 
+std::string version_conflict(Hello const& other)
+{
+    Hello const own;
+    if (std::max(own.oldest_version, other.oldest_version) <=
+        std::min(own.version, other.version)) {
+        return {};
+    }
+    auto const range = [](Hello const& hello) {
+        return std::to_string(hello.oldest_version) + " to " + std::to_string(hello.version);
+    };
+    return "it speaks the wire versions " + range(other) + ", this node " + range(own) +
+           ". Upgrade all nodes by one version of Janus at a time";
+}
+
 } // namespace janus::detail

@@ -43,7 +43,10 @@ constexpr bool is_counted(FrameKind kind) noexcept
 struct Hello {
     static constexpr FrameKind kind = FrameKind::hello;
 
-    std::uint32_t version = 1; // of the frames
+    // The versions of the frames that the node speaks; a pair uses the newest that both do. So that
+    // nodes can be replaced one by one, whoever raises `version` keeps speaking the one before.
+    std::uint32_t version = 1;
+    std::uint32_t oldest_version = 1;
     String cluster;
     std::uint64_t node = 0;
     std::uint64_t to = 0;       // another node may have the address by now
@@ -55,6 +58,7 @@ struct Hello {
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("version", version);
+        archive& boost::serialization::make_nvp("oldest_version", oldest_version);
         archive& boost::serialization::make_nvp("cluster", cluster);
         archive& boost::serialization::make_nvp("node", node);
         archive& boost::serialization::make_nvp("to", to);
@@ -64,6 +68,9 @@ struct Hello {
         archive& boost::serialization::make_nvp("types", types);
     }
 };
+
+// Reason and remedy if this node has no version in common with the other; else empty.
+std::string version_conflict(Hello const& other);
 
 struct Received {
     static constexpr FrameKind kind = FrameKind::received;

@@ -328,9 +328,14 @@ void Peer::take_counted(Frame const& frame)
 bool Peer::take_hello(Frame const& frame)
 {
     Option<Hello> const hello = frame.as<Hello>();
+    if (std::string const conflict = hello ? version_conflict(*hello) : ""; !conflict.empty()) {
+        peers_.rejections().add(Rejected::stranger,
+                                "the node at '" + address_ + "' is refused: " + conflict);
+        disconnect();
+        return false;
+    }
     if (greeting_ == nullptr || hello.is_none() || hello->node != node_ ||
-        hello->cluster.view() != peers_.cluster() || hello->version != Hello{}.version ||
-        !begin_session(std::move(greeting_), *hello)) {
+        hello->cluster.view() != peers_.cluster() || !begin_session(std::move(greeting_), *hello)) {
         peers_.rejections().add(Rejected::stranger, "node " + std::to_string(node_) +
                                                         " is not the one that answers at '" +
                                                         address_ + "'");

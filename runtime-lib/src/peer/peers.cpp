@@ -154,10 +154,8 @@ bool Peers::is_welcome(Option<Hello> const& hello)
         return refuse(Rejected::stranger,
                       "it does not come from a Janus node, or only that one has --tls");
     }
-    if (hello->version != Hello{}.version) {
-        return refuse(Rejected::stranger, "it speaks version " + std::to_string(hello->version) +
-                                              ", this node " + std::to_string(Hello{}.version) +
-                                              ". Build all nodes with the same Janus");
+    if (std::string const conflict = version_conflict(*hello); !conflict.empty()) {
+        return refuse(Rejected::stranger, conflict);
     }
     if (hello->cluster.view() != cluster_) {
         return refuse(Rejected::stranger, "it belongs to the cluster '" + hello->cluster.to_std() +

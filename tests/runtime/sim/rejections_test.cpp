@@ -38,6 +38,18 @@ public:
         });
         sim.pass(janus::seconds(1));
     }
+    // To the next one who dials.
+    void answer(std::string const& bytes)
+    {
+        net_->listen("nowhere", [this, bytes](std::unique_ptr<Stream> made) {
+            if (stream_ == nullptr) {
+                stream_ = std::move(made);
+                stream_->write(bytes);
+                stream_->read([this](std::string_view piece) { take(piece); });
+            }
+        });
+        sim.pass(janus::seconds(6));
+    }
     // The name of the error that an ask with this frame gets.
     std::string ask(MessageHead const& head)
     {
@@ -61,6 +73,7 @@ public:
     }
 
     bool is_closed = false;
+    std::vector<FrameKind> heard;
 
 private:
     void take(std::string_view piece)
@@ -68,6 +81,7 @@ private:
         is_closed = piece.empty();
         reader_.add(piece);
         while (auto const frame = reader_.next()) {
+            heard.push_back(frame->kind);
             if (auto const answer = frame->as<AnswerFrame>()) {
                 if (auto const call = table.calls.extract(answer->call)) {
                     call.mapped().answer(answer->content.view(), table);
@@ -89,7 +103,7 @@ TEST_CASE("strangers are turned away with the reason, which is logged once", "[w
     Hello foreign = Impostor::hello();
     foreign.cluster = "shop";
     Hello newer = Impostor::hello();
-    newer.version = 7;
+    newer.version = newer.oldest_version = 7;
     for (int i = 0; i < 2; ++i) {
         for (std::string const& bytes :
              {std::string("GET / HTTP/1.1\r\n"), to_frame(foreign), to_frame(newer)}) {
@@ -100,7 +114,7 @@ TEST_CASE("strangers are turned away with the reason, which is logged once", "[w
     CHECK(other.count(Rejected::stranger) == 6);
     CHECK(other.logged("does not come from a Janus node") == 1);
     CHECK(other.logged("belongs to the cluster 'shop'") == 1);
-    CHECK(other.logged("speaks version 7") == 1);
+    CHECK(other.logged("wire versions 7 to 7") == 1);
 }
 
 TEST_CASE("a node that connects to itself says so once", "[world]")
@@ -156,7 +170,7 @@ TEST_CASE("messages to actors that ended or cannot be are answered with ActorDea
 
 TEST_CASE("no damaged byte of a conversation hurts a node, before the hello or after", "[world]")
 {
-    Impostor other;
+    std::uint64_t rejected = 0;
     ActorName const grain{0, 0, 0, "world_test.Tally",
                           janus::Bytes(*janus::encode(std::tuple{1L}))};
     Hello probes = Impostor::hello();
@@ -170,11 +184,13 @@ TEST_CASE("no damaged byte of a conversation hurts a node, before the hello or a
         for (std::size_t at = 0; at < whole.size(); ++at) {
             std::string damaged = whole;
             damaged[at] = static_cast<char>(damaged[at] ^ (1 << at % 8));
+            Impostor other; // after a damaged `attempt` the same one would not be listened to
             other.say(damaged);
+            rejected += other.count(Rejected::frame);
+            CHECK(other.sim.world.is_whole());
         }
     }
-    CHECK(other.count(Rejected::frame) > 0);
-    CHECK(other.sim.world.is_whole());
+    CHECK(rejected > 0);
 }
 
 TEST_CASE("nodes that only messages name take bounded memory", "[world]")
@@ -188,6 +204,32 @@ TEST_CASE("nodes that only messages name take bounded memory", "[world]")
     }
     other.say(bytes);
     CHECK(other.sim.world.peers(0).all().size() == 2 + 1'024);
+}
+
+TEST_CASE("nodes talk if they have a wire version in common, whoever dials", "[world]")
+{
+    enum Way { it_dials, we_dial, it_probes };
+    Way const way = GENERATE(it_dials, we_dial, it_probes);
+    bool const speaks_ours = GENERATE(true, false);
+    CAPTURE(way, speaks_ours);
+    Hello newer = Impostor::hello();
+    newer.version = Hello().version + 1;
+    newer.oldest_version = speaks_ours ? Hello().version : newer.version;
+    newer.probes = way == it_probes;
+    Impostor other;
+    if (way == we_dial) {
+        other.answer(to_frame(newer));
+    } else {
+        other.say(to_frame(newer) + (newer.probes ? to_frame(ProbeFrame{}) : ""));
+    }
+    if (speaks_ours) {
+        CHECK(other.heard.at(0) == (newer.probes ? FrameKind::probe : FrameKind::hello));
+        CHECK(other.count(Rejected::stranger) == 0);
+    } else {
+        CHECK(other.is_closed);
+        CHECK(other.logged("wire versions 2 to 2, this node 1 to 1. Upgrade all nodes by one") ==
+              1);
+    }
 }
 
 TEST_CASE("a node of another program is told apart before the first message", "[world]")
