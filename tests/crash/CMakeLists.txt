@@ -4,6 +4,12 @@ add_executable(crash_ledgers)
 set_target_properties(crash_ledgers PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 janus_add_sources(crash_ledgers SOURCES ledgers.jan)
 
+find_package(Threads REQUIRED)
+add_executable(crash_proxy proxy.cpp)
+janus_own_target(crash_proxy)
+target_link_libraries(crash_proxy PRIVATE Threads::Threads)
+add_dependencies(crash_ledgers crash_proxy) # crash.sh looks for it beside the program
+
 foreach(store sqlite postgresql)
   add_test(NAME "${JANUS_TEST_PREFIX}crash/${store}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/crash.sh" "$<TARGET_FILE:crash_ledgers>"
@@ -14,6 +20,11 @@ foreach(store sqlite postgresql)
               --store ${store} --nodes 3 --kills 4 --freeze 5)
   endif()
 endforeach()
+if(NOT JANUS_SANITIZE OR JANUS_TEST_ALL)
+  add_test(NAME "${JANUS_TEST_PREFIX}crash/three nodes behind proxies"
+    COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/crash.sh" "$<TARGET_FILE:crash_ledgers>"
+            --nodes 3 --kills 2 --freeze 1 --cut proxy)
+endif()
 add_test(NAME "${JANUS_TEST_PREFIX}crash/bad histories are found"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/linearizable_test.sh")
 get_property(tests DIRECTORY PROPERTY TESTS)

@@ -3,11 +3,22 @@
 
 starts=0 drains=0 freezes=0 cuts=0
 declare -A start_of
-[[ -z ${own_network:-} ]] || ip link set lo up
+cut=proxy
+[[ -z ${own_network:-} ]] || { cut=route && ip link set lo up; }
 
+host_of() { echo "127.0.0.$(($1 + 1))"; } # NODE
+
+# Each start has a proxy of its own, so that the port of a dead node refuses, as without one.
 start_writer() { # NODE
+    local port addresses=(--listen "$(host_of "$1"):0")
+    if [[ $cut == proxy ]]; then
+        [[ -z ${proxy[$1]:-} ]] || kill "${proxy[$1]}"
+        read -r port < <(exec "${program%/*}/crash_proxy" "$(host_of "$1")" "127.0.1.$1")
+        proxy[$1]=$!
+        addresses=(--listen "127.0.1.$1:$port" --advertise "$(host_of "$1"):$port")
+    fi
     start_of[$1]=$((++starts))
-    join_node "$1" "$program" --cluster crash --store "$store" --listen "127.0.0.$(($1 + 1)):0" \
+    join_node "$1" "$program" --cluster crash --store "$store" "${addresses[@]}" \
         --store-patience 20s write "$name" $starts >>history
 }
 
@@ -24,6 +35,11 @@ all_write() {
 deaths() { cat ./*.log | grep -c "this node .* is declared dead" || true; }
 has_more_deaths() { (($(deaths) > $1)); }
 
+cut_by_route() { ip route add blackhole "$(host_of "$1")" table local; }
+heal_by_route() { ip route del blackhole "$(host_of "$1")" table local; }
+cut_by_proxy() { kill -USR1 "${proxy[$1]}"; }
+heal_by_proxy() { kill -USR2 "${proxy[$1]}"; }
+
 run_and_kill() {
     local node victim=$((1 + RANDOM % nodes)) before
     for ((node = 1; node <= nodes; ++node)); do
@@ -34,11 +50,11 @@ run_and_kill() {
         kill -STOP "${process[$victim]}"
         sleep "$freeze" # the fault itself
         kill -CONT "${process[$victim]}"
-    elif [[ -n ${own_network:-} ]] && ((run % 50 == 2 && ++cuts)); then
+    elif ((run % 50 == 2 && ++cuts)); then
         before=$(deaths)
-        ip route add blackhole "127.0.0.$((victim + 1))" table local
+        "cut_by_$cut" $victim
         await has_more_deaths "$before"
-        ip route del blackhole "127.0.0.$((victim + 1))" table local
+        "heal_by_$cut" $victim
     elif ((run % 10 == 3 && ++drains)); then
         end_node $victim TERM
         start_writer $victim

@@ -2,7 +2,8 @@
 # crash.sh LEDGERS [--store sqlite|postgresql|FILE|URL] [--kills N]: kills the program under load
 # again and again, and checks that all it acknowledged is there, once and in order. `sqlite` and
 # `postgresql` are temporary stores; such a server is killed too, with every tenth program.
-# With --nodes N it runs as a cluster, see cluster_faults.sh; --freeze SECONDS is for that.
+# With --nodes N it runs as a cluster, see cluster_faults.sh; --freeze SECONDS and
+# --cut route|proxy are for that.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -13,11 +14,13 @@ store=sqlite
 kills=20
 nodes=1
 freeze=30
+cut=
 while (($# > 0)); do
     case "$1" in
     --store) store="${2:-}" ;;
     --nodes) nodes="${2:-}" ;;
     --freeze) freeze="${2:-}" ;;
+    --cut) cut="${2:-}" ;;
     --kills) kills="${2:-}" ;;
     *) echo "crash: unknown option '$1'" >&2 && exit 2 ;;
     esac
@@ -26,16 +29,22 @@ done
 for count in kills nodes freeze; do
     [[ "${!count}" =~ ^[1-9][0-9]*$ ]] || { echo "crash: --$count needs a number" >&2 && exit 2; }
 done
-# A network of its own, where that is allowed and the store needs none, can be cut.
-if [[ $nodes != 1 && $store != *://* && -z ${own_network:-} ]] &&
+[[ $cut =~ ^(route|proxy|)$ ]] || { echo "crash: --cut is route or proxy" >&2 && exit 2; }
+# A network of its own, where that is allowed and the store needs none, can be cut by a route.
+if [[ $nodes != 1 && $cut != proxy && $store != *://* && -z ${own_network:-} ]] &&
     unshare -n ip link set lo up 2>/dev/null; then
     own_network=yes exec unshare -n bash "$0" "${arguments[@]}"
+fi
+if [[ $cut == route && -z ${own_network:-} ]]; then
+    echo "crash: no network namespace for --cut route; take --cut proxy" >&2 && exit 2
 fi
 
 work=$(mktemp -d)
 server() { bash "$here/../harness/postgresql.sh" "$1" "$work"; }
 source "$here/../harness/nodes.sh"
-trap 'kill_nodes; [[ ! -d "$work/data" ]] || server kill; rm -rf "$work"' EXIT
+declare -A proxy=()
+trap 'kill_nodes; kill "${proxy[@]}" 2>/dev/null || true
+    [[ ! -d "$work/data" ]] || server kill; rm -rf "$work"' EXIT
 case "$store" in
 sqlite) store=$work/store.db ;;
 postgresql)
@@ -91,4 +100,5 @@ for ((run = 1; run <= kills; ++run)); do
 done
 ((acknowledged > 0)) || give_up "nothing was acknowledged"
 echo "$kills kills, $acknowledged acknowledged writes: none lost, doubled or out of order"
-((nodes == 1)) || echo "on $nodes nodes, with $drains drains, $freezes freezes and $cuts cuts"
+((nodes == 1)) ||
+    echo "on $nodes nodes, with $drains drains, $freezes freezes and $cuts cuts by $cut"
