@@ -9,7 +9,9 @@ add_executable(sim_cluster cluster.cpp ../runtime/cluster/workload.cpp
   ../runtime/wire/sample_messages.cpp)
 foreach(program sim_supervision sim_cluster)
   janus_own_target(${program})
-  target_compile_options(${program} PRIVATE $<$<CONFIG:Release>:-O2>)
+  # As for the library, whose inner headers they read.
+  target_compile_options(${program} PRIVATE $<$<CONFIG:Release>:-O2>
+    $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
   if(NOT JANUS_TEST_ALL)
     set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL ON)
   endif()

@@ -126,7 +126,7 @@ files: values seams scheduler message actor task
 encoding: values scheduler message
 net: values seams scheduler message actor task transport
 http: values json encoding seams actor task net
-sim: values seams message actor store grain peer membership placement node
+sim: values seams scheduler message actor store grain supervision peer membership placement node
 node: values seams observe scheduler message actor grain supervision peer transport
 node: membership placement
 program: values seams observe scheduler message actor store grain transport sim node'

@@ -58,7 +58,15 @@ public:
         bug_answers_without_lease,
         bug_takes_from_living,
         bug_leaves_early,
-        bug_writes_nothing_back
+        bug_writes_nothing_back,
+        bug_sends_before_commit,
+        bug_delivers_twice,
+        bug_hides_full_mailbox,
+        bug_restarts_wrongly,
+        bug_stalls_move,
+        bug_reminds_early,
+        bug_forgets_reminder,
+        bug_ignores_applicant
     };
 
     virtual ~Faults() = default;
@@ -90,6 +98,7 @@ namespace detail {
 
 class FileSystem;
 class Net;
+class Witness;
 
 struct Runnable;
 class Scheduler;
@@ -122,8 +131,9 @@ struct Seams {
     Output* output = nullptr;
     detail::FileSystem* files = nullptr;
     Stores* stores = nullptr;
-    detail::Net* net = nullptr;     // to other nodes
-    detail::Net* sockets = nullptr; // of `std.net`
+    detail::Net* net = nullptr;         // to other nodes
+    detail::Net* sockets = nullptr;     // of `std.net`
+    detail::Witness* witness = nullptr; // none but in simulations
 };
 
 } // namespace janus

@@ -13,7 +13,9 @@
 #include "message/delivery.hpp"
 #include "message/inbox_level.hpp"
 #include "message/receiving.hpp"
+#include "message/runtime.hpp"
 #include "message/signal.hpp"
+#include "message/witness.hpp"
 
 namespace janus::detail {
 
@@ -36,6 +38,9 @@ bool waits_for_outcome(Cell const& cell) noexcept
 Turn begin_interleaved(Cell& cell, Envelope* envelope)
 {
     envelope->slot &= ~interleaves;
+    if (Witness* const witness = cell.runtime->witness()) {
+        witness->overtakes(*envelope);
+    }
     if (request_slot(envelope->slot)->is_abandoned()) {
         drop_silently(envelope, AskError{AskError::Timeout{}});
         return Turn::goes_on;

@@ -18,6 +18,7 @@
 #include "message/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
+#include "message/witness.hpp"
 
 namespace janus::detail {
 
@@ -121,6 +122,9 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     cell_.phase.store(Phase::starting, std::memory_order_relaxed);
     current().effects = &now_->effects;
     host_.woke_up();
+    if (Witness* const witness = cell_.runtime->witness()) {
+        witness->wakes(*this);
+    }
     return Step::go_on;
 }
 

@@ -11,6 +11,7 @@
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
 #include "message/runtime.hpp"
+#include "message/witness.hpp"
 
 namespace janus::detail {
 
@@ -70,11 +71,14 @@ bool GrainActivation::ring()
     std::int64_t const now = due_by_now();
     Reminders left;
     for (auto const& [name, due, every] : Reminders(now_->reminders)) {
-        if (!running || due > now) {
+        if (!running || (due > now && !cell_.runtime->strikes(Faults::Site::bug_reminds_early))) {
             left.push(Reminder(name, due, every));
             continue;
         }
         rings = true;
+        if (Witness* const witness = cell_.runtime->witness()) {
+            witness->reminds(*this, due);
+        }
         cell_.runtime->metrics.observe("reminder_delay_seconds", (now - due) * 1'000'000);
         now_->reminders_changed = true;
         auto handler = [this, what = name, at = Timestamp::from_milliseconds(due)](

@@ -14,6 +14,7 @@
 #include "grain/incarnation.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
+#include "message/witness.hpp"
 
 namespace janus::detail {
 
@@ -88,7 +89,8 @@ bool GrainActivation::has_unstored_turns() const noexcept
 
 void GrainActivation::release_effects()
 {
-    commits_ ? commits_->add(now_->effects) : now_->effects.release();
+    bool const waits = commits_ && !cell_.runtime->strikes(Faults::Site::bug_sends_before_commit);
+    waits ? commits_->add(now_->effects) : now_->effects.release();
 }
 
 void GrainActivation::leave_unchanged()
@@ -130,6 +132,9 @@ void GrainActivation::start_commit(Moment moment)
     if (!commits_) {
         commits_ = std::make_shared<CommitQueue>(cell_, host_.store(), host_.store_trouble(),
                                                  host_.completions(), now_->etag);
+    }
+    if (Witness* const witness = cell_.runtime->witness()) {
+        witness->writes(*this, write.write_id);
     }
     commits_->add(std::move(write), now_->effects);
 }

@@ -8,6 +8,7 @@
 #include <janus/detail/message/message.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
+#include "message/observer.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -25,6 +26,9 @@ std::string message_text(std::string_view type_name, std::string_view case_name)
 void drop_silently(Envelope* envelope, AskError const& reason) noexcept
 {
     Current& now = current();
+    if (now.observer != nullptr) [[unlikely]] {
+        now.observer->drops(*envelope);
+    }
     AskError const* const outer = std::exchange(now.drop_reason, &reason);
     std::uintptr_t const slot = envelope->slot;
     envelope->operations->destroy(envelope->payload());

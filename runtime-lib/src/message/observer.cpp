@@ -8,13 +8,17 @@
 #include "message/actor_trace.hpp"
 #include "message/dead_letter.hpp"
 #include "message/runtime.hpp"
+#include "message/witness.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
 
 void Observer::takes(Cell& cell, Envelope& envelope) noexcept
 {
-    {
+    if (witness_ != nullptr) {
+        witness_->takes(cell, envelope);
+    }
+    if (cell.runtime->observer() == this) { // that of a simulation counts nothing
         std::uint32_t const number = cell.number.load(std::memory_order_relaxed);
         Shard& shard = shard_of(number);
         LockGuard guard(shard.lock);
@@ -25,6 +29,13 @@ void Observer::takes(Cell& cell, Envelope& envelope) noexcept
         std::string const text =
             message_text(payload.type_name, payload.case_name(envelope.payload()));
         write_trace(*tracer, cell, TraceEvent::Kind::message, nullptr, text);
+    }
+}
+
+void Observer::drops(Envelope const& envelope) noexcept
+{
+    if (witness_ != nullptr) {
+        witness_->drops(envelope);
     }
 }
 

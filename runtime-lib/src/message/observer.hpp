@@ -1,6 +1,6 @@
 #pragma once
-// Observer: counts what each actor does and shows each message to the tracer. A system has one only
-// if somebody asked for that; without one a message costs a test of a pointer. Any thread.
+// Observer: counts what each actor does and shows each message to tracer and witness. A system has
+// one only if somebody asked for that; without one a message costs a test of a pointer. Any thread.
 
 #include <array>
 #include <atomic>
@@ -15,12 +15,17 @@
 
 namespace janus::detail {
 
+class Witness;
 struct Envelope;
 
 class Observer {
 public:
+    explicit Observer(Witness* witness) : witness_(witness) {}
+
     // Within the actor's turn: it takes this message.
     void takes(Cell& cell, Envelope& envelope) noexcept;
+    // Nobody will take it.
+    void drops(Envelope const& envelope) noexcept;
     // The actor is gone.
     void forget(Cell const& cell) noexcept;
 
@@ -37,6 +42,7 @@ private:
     Shard& shard_of(std::uint32_t number) { return shards_[number % shards_.size()]; }
     Shard const& shard_of(std::uint32_t number) const { return shards_[number % shards_.size()]; }
 
+    Witness* const witness_; // mostly null
     std::array<Shard, 16> shards_;
     std::atomic<std::uint32_t> turns_{0};
 };

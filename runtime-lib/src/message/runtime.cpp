@@ -25,9 +25,11 @@ Runtime::Runtime(Settings const& settings, ActorLife& life)
     : Scheduler(settings), sockets(settings.seams.sockets), life_(life),
       random_(settings.seams.random != nullptr ? settings.seams.random : &real_random_),
       tracer_(settings.seams.tracer), faults_(settings.seams.faults),
+      witness_(settings.seams.witness),
       output_(settings.seams.output != nullptr ? *settings.seams.output : process_output()),
       files_(settings.seams.files != nullptr ? *settings.seams.files : machine_files()),
-      observer_(settings.observe || tracer_ != nullptr ? std::make_unique<Observer>() : nullptr)
+      observer_(settings.observe || tracer_ != nullptr ? std::make_unique<Observer>(witness_)
+                                                       : nullptr)
 {
     show_to_debugger(*this);
     if (executor() == nullptr) {

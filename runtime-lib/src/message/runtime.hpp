@@ -75,6 +75,7 @@ public:
     Tracer* tracer() noexcept { return tracer_; }             // mostly null
     Observer* observer() noexcept { return observer_.get(); } // mostly null
     Faults* faults() noexcept { return faults_; }             // null but in simulations
+    Witness* witness() noexcept { return witness_; }          // likewise
     bool strikes(Faults::Site site) noexcept
     {
         return faults_ != nullptr && faults_->strikes(site);
@@ -145,6 +146,7 @@ private:
     Random* random_;
     Tracer* const tracer_;
     Faults* const faults_;
+    Witness* const witness_;
     Output& output_;
     FileSystem& files_;
     std::unique_ptr<Observer> observer_;

@@ -3,6 +3,7 @@
 #include <janus/nursery.hpp>
 
 #include "actor/pledge.hpp"
+#include "message/after_commit.hpp"
 #include "message/effect_buffer.hpp"
 #include "net/acceptor.hpp"
 #include "net/socket_body.hpp"
@@ -12,25 +13,6 @@ namespace janus {
 namespace detail {
 
 namespace {
-
-// Lies among the answers that a grain holds back until its commit.
-class AfterCommit final : public AnswerSlot, AnswerListener {
-public:
-    explicit AfterCommit(std::function<void()> work)
-        : AnswerSlot(own_operations), work_(std::move(work))
-    {
-        listener = this;
-        owners = 0;
-    }
-
-private:
-    void answered() noexcept override { work_(); }
-    static void ignore(AnswerSlot&, AskError) {}
-    static void destroy(AnswerSlot* slot) noexcept { delete static_cast<AfterCommit*>(slot); }
-    static constexpr AnswerOperations own_operations{&ignore, &destroy, false};
-
-    std::function<void()> const work_;
-};
 
 template <class F> void as_effect(std::shared_ptr<Outbox> const& outbox, F work)
 {

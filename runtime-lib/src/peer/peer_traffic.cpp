@@ -8,6 +8,7 @@
 #include "message/dead_letter.hpp"
 #include "message/grain_directory.hpp"
 #include "message/receiving.hpp"
+#include "message/witness.hpp"
 #include "peer/peer.hpp"
 #include "peer/remote_chain.hpp"
 #include "wire/message_types.hpp"
@@ -54,6 +55,9 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
             " cannot leave this node: " + message.reason);
         return drop_silently(envelope, AskError{AskError::Unhandled{}});
     }
+    if (Witness* const witness = cell().runtime->witness()) [[unlikely]] {
+        witness->departs({self_, node_, to, *envelope, message.bytes, delay});
+    }
     is_awaited_ = is_awaited_ || !message.calls.empty();
     keep_calls(std::move(message.calls));
     AnswerSlot* const request = request_slot(envelope->slot);
@@ -68,6 +72,9 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
     if (!is_bulk && to == sent_.to && message.type == sent_.type && callers == sent_.head.callers &&
         delay == sent_.head.delay) {
         session_.send_message({}, message.bytes);
+        if (request == nullptr && cell().runtime->strikes(Faults::Site::bug_delivers_twice)) {
+            session_.send_message({}, message.bytes);
+        }
     } else {
         sent_ = {to,
                  message.type,
@@ -238,6 +245,9 @@ void Peer::take_message(std::string_view frame)
         if (AnswerSlot* const request = request_slot(message.envelope->slot)) {
             requests_.emplace(message.call, share(*request));
         }
+        if (Witness* const witness = cell().runtime->witness()) [[unlikely]] {
+            witness->arrives({node_, self_, to, *message.envelope, content, head.delay});
+        }
         deliver(message.envelope);
     } else {
         reject(Rejected::message,
@@ -258,7 +268,8 @@ void Peer::deliver(Envelope* envelope)
     } else if (std::int64_t const delay = std::min(taken_.head.delay, std::int64_t{1} << 42);
                delay > 0) {
         resume_timer(taken_.to, {{envelope, {}}, now_milliseconds(cell()) + delay});
-    } else if (post(taken_.to, envelope) == Delivery::overfull) {
+    } else if (post(taken_.to, envelope) == Delivery::overfull &&
+               !cell().runtime->strikes(Faults::Site::bug_hides_full_mailbox)) {
         report_full(taken_.to, taken_.head.to);
     }
 }

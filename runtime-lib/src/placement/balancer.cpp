@@ -98,7 +98,8 @@ void Balancer::wake_overdue()
     std::int64_t const now = placement_.host.runtime().clock().wall_nanoseconds() / 1'000'000;
     std::int64_t const from = std::exchange(due_from_, 0);
     auto listed = [this, from, token = listing_](ListResult found) {
-        if (found.keys.empty()) {
+        if (found.keys.empty() ||
+            placement_.host.runtime().strikes(Faults::Site::bug_forgets_reminder)) {
             return;
         }
         placement_.peers.net().after(0, [this, from, found = std::move(found)] {

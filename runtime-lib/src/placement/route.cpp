@@ -74,7 +74,8 @@ GrainRoute::Place Route::locate(bool is_wanted)
             if (!hosting_->must_leave()) {
                 return Place::here;
             }
-            if (!hosting_->ship_mailbox()) {
+            if (!hosting_->ship_mailbox() ||
+                context_.runtime.strikes(Faults::Site::bug_stalls_move)) {
                 return Place::unknown;
             }
             hand_over();

@@ -41,7 +41,7 @@ void Route::serve()
         }
     }
     hosting_->watch_move();
-    if (!hosting_->move()) {
+    if (!hosting_->move() && !context_.runtime.strikes(Faults::Site::bug_ignores_applicant)) {
         for (Ticket const ticket : std::exchange(applicants_, {})) {
             hosting_->grant(ticket);
         }

@@ -56,6 +56,18 @@ public:
         is_cut() ? done({.row = {}, .fault = {no_answer}}) : store_->read(key, done);
     }
     void locate(StoreKey key, Loaded done) override { read(key, done); }
+    void load(StoreKey key, Loaded done) override
+    {
+        is_cut() ? read(key, done) : store_->load(key, done);
+    }
+    void list(StoreKey from, std::size_t limit, Listed done) override
+    {
+        is_cut() ? done({.fault = {no_answer}}) : store_->list(from, limit, done);
+    }
+    void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override
+    {
+        is_cut() ? done({.fault = {no_answer}}) : store_->due(from, until, limit, done);
+    }
     void commit(StoreWrite write, Committed done) override
     {
         if (is_cut()) {
@@ -64,6 +76,7 @@ public:
         store_->commit(write, [&](CommitResult result) {
             if (result.status == StoreStatus::done && !write.restores) {
                 model_.check_chain(write, owner());
+                model_.stored(write.write_id);
             }
             done(std::move(result));
         });

@@ -23,6 +23,7 @@ public:
     std::unique_ptr<Stores> open(std::size_t node);
     void cut(std::size_t node) { cut_.insert(node); }
     void heal() { cut_.clear(); }
+    bool has_cuts() const noexcept { return !cut_.empty(); }
     // The call puts the standby in its place, unless another has been meanwhile.
     std::function<void()> copy_to_standby();
     // Since a failover its rows and its roster may lack what this node knows.
@@ -33,9 +34,10 @@ public:
     void delete_heartbeats() { heartbeats_.clear(); }
     Roster const& roster() const noexcept { return roster_; }
 
-    // Both are set before the first call.
+    // All three are set before the first call.
     std::function<void(std::string)> violated;
     std::function<void()> exchanged;
+    std::function<void(std::uint64_t write_id)> stored;
     // Calls of the table so far, and the one whose answer is lost.
     std::uint64_t exchanges = 0;
     std::uint64_t failing_exchange = 0;

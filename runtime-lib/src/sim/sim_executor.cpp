@@ -7,6 +7,7 @@
 #include <janus/detail/message/envelope.hpp>
 #include <janus/values/panic.hpp>
 
+#include "message/observer.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -131,7 +132,12 @@ bool SimExecutor::run_one()
         record(cell, node_of(cell.runtime));
     }
     Address const running = address_of(cell);
+    Observer* const own = cell.runtime->observer();
+    Observing const observing(own != nullptr ? own : observer_);
     run_turn(cell, has_whole_turns_ ? TurnLimits() : next_limits());
+    if (after_turn_) {
+        after_turn_();
+    }
     if (faults_.wake && last_.cell != nullptr && chance(4) && is_alive(last_)) {
         wake(*last_.cell);
     }

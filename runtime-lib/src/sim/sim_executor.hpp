@@ -46,6 +46,10 @@ public:
     bool is_quiet() const noexcept;
     // Calls it once, as soon as that is so.
     void when_quiet(std::function<void()> call) { when_quiet_ = std::move(call); }
+    // Of the turns of nodes that have none of their own; it outlives the executor.
+    void observe_with(Observer& observer) { observer_ = &observer; }
+    void after_each_turn(std::function<void()> call) { after_turn_ = std::move(call); }
+    bool has_frozen() const noexcept { return !frozen_.empty(); }
     // The node has crashed: nothing of it runs any more.
     void forget(Runtime const* runtime);
     // The time was over, and nobody waited for the end of the program.
@@ -77,6 +81,8 @@ private:
     std::vector<Runtime*> nodes_;                      // null once crashed
     std::map<std::size_t, std::vector<Cell*>> frozen_; // what would be ready, by node
     std::function<void()> when_quiet_;
+    std::function<void()> after_turn_;
+    Observer* observer_ = nullptr;
     Address last_;
     bool told_to_end_ = false;
     bool cut_off_ = false;

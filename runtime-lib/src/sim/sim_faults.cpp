@@ -111,6 +111,11 @@ bool SimFaults::strikes(Site site) noexcept
         return kinds_.store && chance(8);
     case Site::commit_refused:
         return kinds_.refuse && chance(8);
+    case Site::bug_hides_full_mailbox: // a second try would make up for these
+    case Site::bug_stalls_move:
+    case Site::bug_forgets_reminder:
+    case Site::bug_ignores_applicant:
+        return kinds_.planted == site;
     default:
         return kinds_.planted == site && chance(4);
     }

@@ -29,6 +29,7 @@ public:
 
     // In one direction.
     void cut(std::size_t from, std::size_t to) { cut_.emplace(from, to); }
+    bool has_cuts() const noexcept { return !cut_.empty(); }
     // The links from one node, or from all.
     void heal(std::size_t from = Timeline::nobody);
     // Ends all streams; what is on its way is lost.

@@ -2,6 +2,7 @@
 
 #include "node/cluster_member.hpp"
 #include "node/node.hpp"
+#include "sim/checks/roll_call.hpp"
 #include "sim/invariants.hpp"
 #include "sim/trouble.hpp"
 
@@ -59,7 +60,15 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
     sockets_.stalls = settings_.faults.chosen_by(seed).net;
     sockets_.hangs_up = settings_.faults.chosen_by(seed).hangup;
     store_.violated = [this](std::string what) { note(std::move(what)); };
-    store_.exchanged = [this] { check_members(); };
+    store_.exchanged = [this] {
+        check_members();
+        check_progress();
+    };
+    store_.stored = [this](std::uint64_t write_id) { checks_.commits.stored(write_id); };
+    if (settings_.nodes > 1) { // observed messages take no short cuts, which need their runs too
+        executor_.observe_with(observer_);
+        executor_.after_each_turn([this] { checks_.backpressure.look_for_room(); });
+    }
     store_.failing_exchange = settings_.failing_exchange;
     for (std::size_t i = 0; i < settings_.nodes; ++i) {
         start_another();
@@ -94,8 +103,9 @@ std::size_t World::start_another(List<String> offers)
     }
     made.sockets = sockets_.open(number);
     made.system = std::make_unique<ActorSystem>(
-        options, Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults, &output_,
-                       &made.files, made.stores.get(), made.net.get(), made.sockets.get()});
+        options,
+        Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults, &output_,
+              &made.files, made.stores.get(), made.net.get(), made.sockets.get(), &checks_});
     executor_.add(made.system->runtime());
     if (settings_.nodes > 1) {
         made.member = &made.system->node().join(made.clock);
@@ -134,6 +144,15 @@ std::vector<Peers*> World::living_peers()
     std::vector<Peers*> all;
     for (std::size_t const number : living()) {
         all.push_back(&peers(number));
+    }
+    return all;
+}
+
+std::vector<Runtime*> World::living_runtimes()
+{
+    std::vector<Runtime*> all;
+    for (std::size_t const number : living()) {
+        all.push_back(&node(number).runtime());
     }
     return all;
 }
@@ -179,6 +198,8 @@ void World::crash(std::size_t number, bool with_machine)
 {
     Machine& gone = *nodes_[number];
     Runtime const* const runtime = &gone.system->runtime();
+    Observing const observing(&observer_); // it drops what it has
+    checks_.backpressure.forget(*runtime);
     network_.close(number, with_machine);
     gone.system->node().crash();
     gone.system = nullptr;
@@ -231,6 +252,23 @@ void World::check_members()
     }
 }
 
+void World::check_progress()
+{
+    bool is_calm = !network_.has_cuts() && !store_.has_cuts() && !executor_.has_frozen();
+    for (std::size_t const number : living()) {
+        if (store_.is_behind(number)) {
+            recovers_until_ = verdict_.now() + 5'000; // it waits for members that nobody lists
+            checks_.order.forget_taken();
+        }
+        is_calm = is_calm && !member(number).placement().host.is_stopping();
+    }
+    verdict_.see(is_calm && verdict_.now() >= recovers_until_ && is_whole());
+    if (verdict_.now() - looked_ >= 1'000) {
+        looked_ = verdict_.now();
+        checks_.progress.look(living_runtimes(), store_.rows(), store_.roster());
+    }
+}
+
 void World::stop()
 {
     timeline_.forget(Timeline::trouble); // no node may crash inside its own `stop`
@@ -244,6 +282,9 @@ void World::stop()
         }
     }
     note(run_until_whole() ? "" : "after healing, the nodes do not agree on the members");
+    if (!std::exchange(has_stopped_, true)) {
+        call_the_roll(living_runtimes(), store_.rows(), executor_, verdict_);
+    }
     for (std::size_t const number : living()) {
         node(number).node().stop_program();
     }
@@ -275,13 +316,6 @@ void World::settle()
     executor_.run_until(is_at_rest, this, timeline_.now() + seconds(30).nanoseconds());
     note(violated_invariant(living_peers()));
     note(leak());
-}
-
-void World::note(std::string violation)
-{
-    if (violation_.empty()) {
-        violation_ = std::move(violation);
-    }
 }
 
 int World::exit_code()

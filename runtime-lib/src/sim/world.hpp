@@ -13,6 +13,8 @@
 #include <janus/seams.hpp>
 #include <janus/system.hpp>
 
+#include "message/observer.hpp"
+#include "sim/checks/checks.hpp"
 #include "sim/model_store.hpp"
 #include "sim/sim_executor.hpp"
 #include "sim/sim_network.hpp"
@@ -74,8 +76,8 @@ public:
     void stop();
     // After `stop`: lets the last bytes arrive, and looks for leaks.
     void settle();
-    // The first invariant that did not hold, see invariants.hpp; empty if there was none.
-    std::string const& violation() const noexcept { return violation_; }
+    // The first invariant that did not hold, see invariants.hpp and checks/; else empty.
+    std::string const& violation() const noexcept { return verdict_.violation(); }
     // 1 if a root supervisor has given up, else 0.
     int exit_code();
 
@@ -84,21 +86,28 @@ private:
 
     void leave_when_drained(std::size_t number);
     void check_members();
+    void check_progress();
+    std::vector<Runtime*> living_runtimes();
     std::vector<Peers*> living_peers();
     std::string leak();
-    void note(std::string violation);
+    void note(std::string violation) { verdict_.note(std::move(violation)); }
 
     std::uint64_t const seed_;
     Settings const settings_;
     Log& log_;
     Output& output_;
     ManualClock& clock_;
+    Verdict verdict_{clock_};
+    Checks checks_{verdict_};
+    Observer observer_{&checks_};
     SimExecutor executor_;
     Timeline& timeline_;
     SimNetwork network_;
     SimNetwork sockets_;
     ModelStore store_;
-    std::string violation_;
+    std::int64_t looked_ = 0;         // for progress, in milliseconds
+    std::int64_t recovers_until_ = 0; // from a failover
+    bool has_stopped_ = false;
     std::vector<std::unique_ptr<Machine>> nodes_;
 };
 

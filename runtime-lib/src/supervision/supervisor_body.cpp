@@ -135,7 +135,8 @@ Turn SupervisorBody::begin()
     strategy_ = supervisor_->strategy();
     backoff_ = supervisor_->backoff();
     auto_shutdown_ = supervisor_->auto_shutdown();
-    intensity_ = IntensityWindow(supervisor_->intensity());
+    Intensity const intensity = supervisor_->intensity();
+    intensity_ = IntensityWindow(intensity);
     List<ChildSpec> const specs = supervisor_->children();
     std::size_t position = 0;
     for (ChildSpec const& spec : specs) {
@@ -152,6 +153,9 @@ Turn SupervisorBody::begin()
     }
     dirty_ = true;
     trace(TraceEvent::Kind::supervisor_begins);
+    if (Witness* const witness = cell().runtime->witness()) {
+        show_rules(*witness, intensity);
+    }
     return Turn::goes_on;
 }
 

@@ -95,6 +95,7 @@ private:
     void remove_ended_members();
     void update_pending();
     void arm_timer();
+    void show_rules(Witness& witness, Intensity intensity) const;
     void trace(TraceEvent::Kind kind, ChildRecord const* child = nullptr,
                ExitReason const* reason = nullptr, std::string_view text = {}) const noexcept;
 

@@ -186,7 +186,8 @@ void SupervisorBody::plan_restart(ChildRecord& child)
     } else {
         child.in_group = false;
     }
-    if (strategy_ != Strategy::one_for_one && !child.is_member) {
+    if (strategy_ != Strategy::one_for_one && !child.is_member &&
+        !cell().runtime->strikes(Faults::Site::bug_restarts_wrongly)) {
         plan_group(child);
     }
     for (auto const& other : children_) {

@@ -1,13 +1,55 @@
 #include "message/runtime.hpp"
+#include "message/witness.hpp"
 #include "supervision/supervisor_body.hpp"
+#include "supervision/supervisor_rules.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+ChildRules rules_of(ChildSpec const& spec)
+{
+    Shutdown const shutdown = spec.shutdown_limit();
+    return {.id = spec.id().to_std(),
+            .restart = spec.restart_policy(),
+            .significant = spec.is_significant(),
+            .is_pool = spec.is_pool(),
+            .restarts_on_pledge = spec.restarts_on_pledge(),
+            .shutdown = shutdown.is_infinite() ? -1
+                        : shutdown.is_brutal() ? 0
+                                               : shutdown.time().millis(),
+            .start_timeout = spec.start_limit().millis()};
+}
+
+} // namespace
+
+void SupervisorBody::show_rules(Witness& witness, Intensity intensity) const
+{
+    std::vector<ChildRules> children(children_.size() + pools_.size());
+    for (auto const& child : children_) {
+        children[child->order.position] = rules_of(child->spec);
+    }
+    for (Pool const& pool : pools_) {
+        children[pool.position] = rules_of(pool.spec);
+    }
+    witness.supervises(cell(),
+                       {.strategy = strategy_,
+                        .auto_shutdown = auto_shutdown_,
+                        .max_restarts = intensity.max_restarts,
+                        .period = intensity.period.millis(),
+                        .base = backoff_.base().millis(),
+                        .cap = backoff_.cap().millis(),
+                        .jitter = backoff_.jitter(),
+                        .reset_after = backoff_.reset_after().millis()},
+                       std::move(children));
+}
 
 void SupervisorBody::trace(TraceEvent::Kind kind, ChildRecord const* child,
                            ExitReason const* reason, std::string_view text) const noexcept
 {
     Tracer* const tracer = cell().runtime->tracer();
-    if (tracer == nullptr) {
+    Witness* const witness = cell().runtime->witness();
+    if (tracer == nullptr && witness == nullptr) {
         return;
     }
     TraceEvent event;
@@ -23,7 +65,12 @@ void SupervisorBody::trace(TraceEvent::Kind kind, ChildRecord const* child,
         event.delay = child->last_delay;
         event.row = child->row;
     }
-    tracer->event(event);
+    if (tracer != nullptr) {
+        tracer->event(event);
+    }
+    if (witness != nullptr) {
+        witness->supervisor_event(cell(), event);
+    }
 }
 
 } // namespace janus::detail

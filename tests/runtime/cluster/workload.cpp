@@ -13,7 +13,9 @@ std::function<void()> reminded;
 
 void Tally::on_reminder()
 {
-    reminded();
+    if (reminded) {
+        reminded();
+    }
 }
 
 janus::Behaviour Tally::run(janus::Mailbox<PortMsg>& inbox)

@@ -69,7 +69,9 @@ void Checker::check(janus::TraceEvent const& event)
         if (own.rules == nullptr) {
             throw Difference("a supervisor began that nobody had started");
         }
-        own.model = std::make_unique<ReferenceModel>(*own.rules);
+        auto const& declared = own.rules->children;
+        own.model = std::make_unique<ReferenceModel>(
+            *own.rules, std::vector<janus::detail::ChildRules>(declared.begin(), declared.end()));
         return;
     }
     Known& own = supervisors_[event.actor.number];

@@ -9,9 +9,13 @@
 #include <string>
 #include <vector>
 
-#include "reference_model.hpp"
+#include "rules.hpp"
+#include "sim/checks/reference_model.hpp"
 
 namespace supervision_model {
+
+using janus::detail::Difference;
+using janus::detail::ReferenceModel;
 
 class Checker final : public janus::Tracer {
 public:

@@ -7,19 +7,13 @@
 #include <string>
 #include <vector>
 
-#include <janus/detail/supervision/supervision_types.hpp>
+#include "supervision/supervisor_rules.hpp"
 
 namespace supervision_model {
 
 struct SupervisorRules;
 
-struct ChildRules {
-    std::string id;
-    janus::Restart restart = janus::Restart::permanent;
-    bool significant = false;
-    bool is_pool = false;
-    std::int64_t shutdown = 5'000; // milliseconds; 0 kills at once, -1 waits for ever
-    std::int64_t start_timeout = 10'000;
+struct ChildRules : janus::detail::ChildRules {
     std::shared_ptr<SupervisorRules const> inner; // a supervisor, else a worker
 
     // How a worker behaves; the model knows nothing of this.
@@ -30,15 +24,7 @@ struct ChildRules {
     bool stop_throws = false;
 };
 
-struct SupervisorRules {
-    janus::Strategy strategy = janus::Strategy::one_for_one;
-    janus::AutoShutdown auto_shutdown = janus::AutoShutdown::never;
-    std::int64_t max_restarts = 5;
-    std::int64_t period = 30'000;
-    std::int64_t base = 50;
-    std::int64_t cap = 30'000;
-    double jitter = 0.2;
-    std::int64_t reset_after = 0; // 0: max(10 s, twice the last delay)
+struct SupervisorRules : janus::detail::SupervisorRules {
     std::vector<ChildRules> children;
 };
 

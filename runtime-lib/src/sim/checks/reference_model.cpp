@@ -1,19 +1,16 @@
-#include "reference_model.hpp"
+#include "sim/checks/reference_model.hpp"
 
 #include <algorithm>
 #include <cmath>
 
-namespace supervision_model {
+namespace janus::detail {
 
-using janus::AutoShutdown;
-using janus::Restart;
-using janus::Strategy;
-
-ReferenceModel::ReferenceModel(SupervisorRules const& rules) : rules_(rules)
+ReferenceModel::ReferenceModel(SupervisorRules const& rules, std::vector<ChildRules> declared)
+    : rules_(rules), declared_(std::move(declared))
 {
-    for (std::size_t i = 0; i < rules.children.size(); ++i) {
-        if (!rules.children[i].is_pool) {
-            Child child{&rules.children[i], rules.children[i].id, i};
+    for (std::size_t i = 0; i < declared_.size(); ++i) {
+        if (!declared_[i].is_pool) {
+            Child child{&declared_[i], declared_[i].id, i};
             child.waits = child.grouped = true;
             children_.push_back(child);
         }
@@ -71,11 +68,11 @@ void ReferenceModel::must_be_calm(std::int64_t now) const
 {
     Step const step = owed_.empty() ? next(now) : owed_.front();
     if (!over_ && step.kind != Kind::message) {
-        janus::TraceEvent missing;
+        TraceEvent missing;
         missing.kind = step.kind;
         missing.id = step.id;
         missing.milliseconds = now;
-        throw Difference("this should have happened: " + janus::to_line(missing));
+        throw Difference("this should have happened: " + to_line(missing));
     }
 }
 
@@ -131,10 +128,10 @@ void ReferenceModel::stop_all()
     }
 }
 
-void ReferenceModel::gone(Child& child, bool by_itself)
+void ReferenceModel::gone(Child& child, bool by_itself, bool has_done)
 {
     bool const counts = by_itself && child.rules->significant;
-    child.rests = by_itself && child.rules->restart == Restart::transient && !child.is_member;
+    child.rests = has_done && !child.is_member;
     if (!child.rests) {
         children_.erase(children_.begin() + (&child - children_.data()));
     }
@@ -148,15 +145,17 @@ void ReferenceModel::gone(Child& child, bool by_itself)
 }
 
 // A child's own end, or a start that failed.
-void ReferenceModel::failed(Child& child, bool abnormal, bool starting, std::int64_t now)
+void ReferenceModel::failed(Child& child, ExitReason const& reason, bool starting, std::int64_t now)
 {
     Restart const policy = child.rules->restart;
-    bool const has_done = policy == Restart::transient && !abnormal && !starting;
+    bool const has_done = policy == Restart::transient && !reason.is_abnormal() && !starting;
     if (has_done && child.waits && child.grouped) {
         return; // its group is about to be restarted
     }
-    if (policy == Restart::temporary || has_done) {
-        gone(child, true);
+    bool const is_banned =
+        which(reason) == ExitReason::Case::pledge && !child.rules->restarts_on_pledge;
+    if (policy == Restart::temporary || has_done || is_banned) {
+        gone(child, true, has_done);
         return;
     }
     failures_.push_back(now);
@@ -171,12 +170,13 @@ void ReferenceModel::failed(Child& child, bool abnormal, bool starting, std::int
     owed_.push_back({Kind::restart_planned, child.id});
 }
 
-void ReferenceModel::see_delay(Child& child, janus::TraceEvent const& event)
+void ReferenceModel::see_delay(Child& child, TraceEvent const& event)
 {
     double delay = 0;
     if (child.row > 1 && rules_.base > 0) {
         double const power = std::pow(2.0, static_cast<double>(child.row - 2));
-        delay = std::min(static_cast<double>(rules_.cap), static_cast<double>(rules_.base) * power);
+        delay = std::min(static_cast<double>(std::max(rules_.cap, rules_.base)),
+                         static_cast<double>(rules_.base) * power);
     }
     double const slack = delay * rules_.jitter + 0.501;
     if (event.row != child.row || std::abs(static_cast<double>(event.delay) - delay) > slack) {
@@ -219,7 +219,7 @@ void ReferenceModel::child_started(Child& child, std::int64_t now)
     child.up_since = now;
 }
 
-void ReferenceModel::child_ended(Child& child, bool abnormal, std::int64_t now)
+void ReferenceModel::child_ended(Child& child, ExitReason const& reason, std::int64_t now)
 {
     Doing const was = std::exchange(child.doing, Doing::down);
     std::int64_t const stable = rules_.reset_after > 0
@@ -239,22 +239,22 @@ void ReferenceModel::child_ended(Child& child, bool abnormal, std::int64_t now)
     } else if (was == Doing::starting && child.is_member && !child.was_up) {
         gone(child, false);
     } else if (initial_ && was == Doing::running) {
-        early_.emplace_back(child.id, abnormal);
+        early_.emplace_back(child.id, reason);
     } else if (initial_) {
         owed_.push_back({Kind::gave_up, ""});
         stop_all();
     } else {
-        failed(child, abnormal, was == Doing::starting, now);
+        failed(child, reason, was == Doing::starting, now);
     }
 }
 
 // start_child: a new member, which ranks where its pool stands.
-void ReferenceModel::start_member(janus::TraceEvent const& event)
+void ReferenceModel::start_member(TraceEvent const& event)
 {
     std::string const id(event.id);
     std::string const pool_id = id.substr(0, id.find('#'));
-    for (std::size_t i = 0; i < rules_.children.size(); ++i) {
-        ChildRules const& pool = rules_.children[i];
+    for (std::size_t i = 0; i < declared_.size(); ++i) {
+        ChildRules const& pool = declared_[i];
         if (pool.is_pool && pool.id == pool_id && !ending_) {
             Child child{&pool, id, i};
             child.is_member = true;
@@ -268,20 +268,20 @@ void ReferenceModel::start_member(janus::TraceEvent const& event)
     throw Difference("no pool may start this child now");
 }
 
-void ReferenceModel::see(janus::TraceEvent const& event)
+void ReferenceModel::see(TraceEvent const& event)
 {
     compare(event);
     // One after the other, as each may end the supervisor.
     while (owed_.empty() && !initial_ && !ending_ && !early_.empty()) {
-        auto const [id, abnormal] = early_.front();
+        auto const [id, reason] = early_.front();
         early_.erase(early_.begin());
         if (Child* const child = find(id)) {
-            failed(*child, abnormal, false, event.milliseconds);
+            failed(*child, reason, false, event.milliseconds);
         }
     }
 }
 
-void ReferenceModel::compare(janus::TraceEvent const& event)
+void ReferenceModel::compare(TraceEvent const& event)
 {
     std::int64_t const now = event.milliseconds;
     Child* const child = event.id.empty() ? nullptr : find(event.id);
@@ -297,7 +297,7 @@ void ReferenceModel::compare(janus::TraceEvent const& event)
     case Kind::child_started:
         return child_started(*child, now);
     case Kind::child_ended:
-        return child_ended(*child, event.reason->is_abnormal(), now);
+        return child_ended(*child, *event.reason, now);
     case Kind::child_ordered: {
         child->ordered = true;
         child->waits = child->grouped = false;
@@ -334,4 +334,4 @@ void ReferenceModel::compare(janus::TraceEvent const& event)
     }
 }
 
-} // namespace supervision_model
+} // namespace janus::detail

@@ -13,9 +13,9 @@
 
 #include <janus/tracing.hpp>
 
-#include "rules.hpp"
+#include "supervision/supervisor_rules.hpp"
 
-namespace supervision_model {
+namespace janus::detail {
 
 class Difference : public std::runtime_error {
 public:
@@ -24,12 +24,14 @@ public:
 
 class ReferenceModel {
 public:
-    using Kind = janus::TraceEvent::Kind;
+    using Kind = TraceEvent::Kind;
 
-    explicit ReferenceModel(SupervisorRules const& rules);
+    ReferenceModel(SupervisorRules const& rules, std::vector<ChildRules> declared);
+    ReferenceModel(ReferenceModel const&) = delete;
+    ReferenceModel& operator=(ReferenceModel const&) = delete;
 
     // The next event of the real supervisor. Throws Difference if the model does otherwise.
-    void see(janus::TraceEvent const& event);
+    void see(TraceEvent const& event);
     // Nothing more happens until `now`. Throws Difference if something should have.
     void must_be_calm(std::int64_t now) const;
     bool is_over() const { return over_; }
@@ -55,28 +57,29 @@ private:
         std::string id;
     };
 
-    void compare(janus::TraceEvent const& event);
+    void compare(TraceEvent const& event);
     Step next(std::int64_t now) const;
     Step stop_step(Child const& child) const;
     void carry_out(Step const& step, std::int64_t now);
     Child* find(std::string_view id);
-    void start_member(janus::TraceEvent const& event);
+    void start_member(TraceEvent const& event);
     void child_started(Child& child, std::int64_t now);
-    void child_ended(Child& child, bool abnormal, std::int64_t now);
-    void failed(Child& child, bool abnormal, bool starting, std::int64_t now);
-    void see_delay(Child& child, janus::TraceEvent const& event);
-    void gone(Child& child, bool by_itself);
+    void child_ended(Child& child, ExitReason const& reason, std::int64_t now);
+    void failed(Child& child, ExitReason const& reason, bool starting, std::int64_t now);
+    void see_delay(Child& child, TraceEvent const& event);
+    void gone(Child& child, bool by_itself, bool has_done = false);
     bool too_many(std::int64_t now) const;
     void stop_all();
 
-    SupervisorRules const& rules_;
+    SupervisorRules const rules_;
+    std::vector<ChildRules> const declared_;
     std::vector<Child> children_; // in the order of starting
     std::deque<Step> owed_;       // must be seen at once
     std::vector<std::int64_t> failures_;
     std::vector<std::pair<std::int64_t, std::int64_t>> delays_; // when, how long
-    std::vector<std::pair<std::string, bool>> early_;           // ended while others still started
+    std::vector<std::pair<std::string, ExitReason>> early_;     // ended while others started
     std::int64_t group_due_ = 0;
     bool initial_ = true, ending_ = false, over_ = false;
 };
 
-} // namespace supervision_model
+} // namespace janus::detail

@@ -1,0 +1,30 @@
+#pragma once
+// AfterCommit: work that lies among the answers that a grain holds back until its commit, and is
+// done when they go out. The EffectBuffer owns it.
+
+#include <functional>
+#include <utility>
+
+#include <janus/detail/message/answer_slot.hpp>
+
+namespace janus::detail {
+
+class AfterCommit final : public AnswerSlot, AnswerListener {
+public:
+    explicit AfterCommit(std::function<void()> work)
+        : AnswerSlot(own_operations), work_(std::move(work))
+    {
+        listener = this;
+        owners = 0;
+    }
+
+private:
+    void answered() noexcept override { work_(); }
+    static void ignore(AnswerSlot&, AskError) {}
+    static void destroy(AnswerSlot* slot) noexcept { delete static_cast<AfterCommit*>(slot); }
+    static constexpr AnswerOperations own_operations{&ignore, &destroy, false};
+
+    std::function<void()> const work_;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,59 @@
+#pragma once
+// Witness: is told what the runtime does, so that a simulation can check it for any program. A real
+// run has none. A local message reaches it through the Observer, and so costs nothing more. Called
+// in the turn of the actor concerned.
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include <janus/detail/message/address.hpp>
+
+#include "message/node_directory.hpp"
+
+namespace janus {
+struct TraceEvent;
+}
+
+namespace janus::detail {
+
+class GrainActivation;
+struct ChildRules;
+struct SupervisorRules;
+
+// A message between two nodes, as either of them sees it.
+struct Crossing {
+    NodeId from;
+    NodeId to;
+    Address receiver;
+    Envelope const& envelope;
+    std::string_view bytes;
+    std::int64_t delay; // see MessageHead
+};
+
+class Witness {
+public:
+    // -- messages
+    virtual void departs(Crossing const& message) = 0;
+    virtual void arrives(Crossing const& message) = 0;
+    // A call back may pass those that wait (`@reentrant`).
+    virtual void overtakes(Envelope const& envelope) = 0;
+    virtual void takes(Cell& cell, Envelope const& envelope) = 0;
+    virtual void drops(Envelope const& envelope) = 0;
+
+    // -- grains
+    virtual void wakes(GrainActivation& grain) = 0;
+    virtual void writes(GrainActivation& grain, std::uint64_t write_id) = 0;
+    // `due` in milliseconds since 1970.
+    virtual void reminds(GrainActivation& grain, std::int64_t due) = 0;
+
+    // -- supervisors
+    virtual void supervises(Cell& cell, SupervisorRules const& rules,
+                            std::vector<ChildRules> children) = 0;
+    virtual void supervisor_event(Cell& cell, TraceEvent const& event) = 0;
+
+protected:
+    ~Witness() = default;
+};
+
+} // namespace janus::detail

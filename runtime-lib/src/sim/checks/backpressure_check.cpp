@@ -1,0 +1,40 @@
+#include "sim/checks/backpressure_check.hpp"
+
+#include <janus/detail/message/actor_kind.hpp>
+#include <janus/detail/message/envelope.hpp>
+
+#include "message/backpressure.hpp"
+
+namespace janus::detail {
+
+void BackpressureCheck::arrives(Crossing const& message, std::int64_t left)
+{
+    constexpr std::int64_t time_to_hear = 3'000; // the network may be slow, and connections end
+    Address const grain = message.receiver;
+    // Other policies, and requests, are refused instead.
+    if (!grain.is_grain() || message.delay != 0 || message.envelope.slot != 0 ||
+        has_capacity(grain) || grain.cell->kind.load()->limits.policy != MailboxPolicy::suspend) {
+        return;
+    }
+    auto const known = std::ranges::find_if(overfull_, [&](Overfull const& one) {
+        return one.sender == message.from && one.grain.cell == grain.cell;
+    });
+    if (known == overfull_.end()) {
+        overfull_.push_back({message.from, grain, verdict_.now()});
+    } else if (verdict_.calm_time(known->since, left) > time_to_hear) {
+        verdict_.note("a node goes on sending to the full mailbox of " +
+                      activation_of(*grain.cell).text());
+    }
+}
+
+void BackpressureCheck::look_for_room()
+{
+    std::erase_if(overfull_, [](Overfull const& one) { return has_capacity(one.grain); });
+}
+
+void BackpressureCheck::forget(Runtime const& node)
+{
+    std::erase_if(overfull_, [&](Overfull const& one) { return one.grain.cell->runtime == &node; });
+}
+
+} // namespace janus::detail

@@ -1,0 +1,86 @@
+#include "sim/checks/checks.hpp"
+
+#include <janus/detail/scheduler/current.hpp>
+
+#include "actor/extras.hpp"
+#include "message/runtime.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Null if the cell is not that of a grain in a cluster.
+GrainActivation* grain_in(Cell* cell)
+{
+    bool const is_grain =
+        cell != nullptr && cell->extras != nullptr && cell->extras->grain != nullptr;
+    return is_grain && cell->runtime->nodes != nullptr ? &activation_of(*cell) : nullptr;
+}
+
+} // namespace
+
+void Checks::arrives(Crossing const& message)
+{
+    if (std::optional<std::int64_t> const left = order.arrives(message)) {
+        backpressure.arrives(message, *left);
+    }
+}
+
+void Checks::takes(Cell& cell, Envelope const& envelope)
+{
+    if (cell.runtime->nodes != nullptr) {
+        order.takes(cell, envelope);
+    }
+    if (GrainActivation* const grain = grain_in(&cell)) {
+        commits.takes(*grain);
+        progress.ends_wait_of_message(*grain);
+    }
+}
+
+void Checks::drops(Envelope const& envelope)
+{
+    order.drops(envelope);
+    if (GrainActivation const* const grain = grain_in(current().cell)) {
+        progress.ends_wait_of_message(*grain);
+    }
+}
+
+void Checks::wakes(GrainActivation& grain)
+{
+    commits.wakes(grain);
+    progress.wakes(grain);
+}
+
+// A node that is alone has a store of its own, which tells us nothing.
+void Checks::writes(GrainActivation& grain, std::uint64_t write_id)
+{
+    if (grain.route() != nullptr) {
+        commits.writes(grain, write_id);
+    }
+}
+
+void Checks::supervises(Cell& cell, SupervisorRules const& rules, std::vector<ChildRules> children)
+{
+    supervisors_.erase(&cell);
+    supervisors_.try_emplace(&cell, rules, std::move(children));
+}
+
+void Checks::supervisor_event(Cell& cell, TraceEvent const& event)
+{
+    auto const model = supervisors_.find(&cell);
+    if (model == supervisors_.end() || event.kind == TraceEvent::Kind::supervisor_begins) {
+        return;
+    }
+    try {
+        model->second.see(event);
+        if (model->second.is_over()) {
+            supervisors_.erase(model);
+        }
+    } catch (Difference const& difference) {
+        verdict_.note("a supervisor breaks its rules: " + std::string(difference.what()) + " at" +
+                      to_line(event));
+        supervisors_.erase(model);
+    }
+}
+
+} // namespace janus::detail

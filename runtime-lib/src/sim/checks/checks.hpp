@@ -1,0 +1,50 @@
+#pragma once
+// Checks: the witness of all nodes of a simulated world. It hands what it hears to the checks in
+// this folder, one for each invariant; docs/simulator.md lists them. They know nothing of the
+// program, and keep their own books instead of asking the code that they check.
+
+#include <map>
+
+#include "message/witness.hpp"
+#include "sim/checks/backpressure_check.hpp"
+#include "sim/checks/commit_check.hpp"
+#include "sim/checks/order_check.hpp"
+#include "sim/checks/progress_check.hpp"
+#include "sim/checks/reference_model.hpp"
+
+namespace janus::detail {
+
+class Checks final : public Witness {
+public:
+    explicit Checks(Verdict& verdict)
+        : order(verdict), commits(verdict), backpressure(verdict), progress(verdict),
+          verdict_(verdict)
+    {}
+
+    void departs(Crossing const& message) override { order.departs(message); }
+    void arrives(Crossing const& message) override;
+    void overtakes(Envelope const& envelope) override { order.overtakes(envelope); }
+    void takes(Cell& cell, Envelope const& envelope) override;
+    void drops(Envelope const& envelope) override;
+    void wakes(GrainActivation& grain) override;
+    void writes(GrainActivation& grain, std::uint64_t write_id) override;
+    void reminds(GrainActivation& grain, std::int64_t due) override
+    {
+        progress.reminds(grain, due);
+    }
+    void supervises(Cell& cell, SupervisorRules const& rules,
+                    std::vector<ChildRules> children) override;
+    void supervisor_event(Cell& cell, TraceEvent const& event) override;
+
+    // These also hear from the world.
+    OrderCheck order;
+    CommitCheck commits;
+    BackpressureCheck backpressure;
+    ProgressCheck progress;
+
+private:
+    Verdict& verdict_;
+    std::map<Cell const*, ReferenceModel> supervisors_; // invariant 9
+};
+
+} // namespace janus::detail

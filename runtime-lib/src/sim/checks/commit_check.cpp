@@ -1,0 +1,49 @@
+#include "sim/checks/commit_check.hpp"
+
+#include "message/after_commit.hpp"
+#include "message/effect_buffer.hpp"
+
+namespace janus::detail {
+
+void CommitCheck::mark(GrainActivation& grain, std::shared_ptr<Writes> const& writes)
+{
+    grain.effects()->hold_answer(*new AfterCommit([this, writes, needed = writes->begun] {
+        if (writes->stored < needed) {
+            verdict_.note(writes->grain + " has let something out before its state was stored");
+        }
+    }));
+}
+
+// A turn that only reads may tell of what those before it have written.
+void CommitCheck::takes(GrainActivation& grain)
+{
+    if (auto const known = grains_.find(&grain);
+        known != grains_.end() && !known->second->open.empty()) {
+        mark(grain, known->second);
+    }
+}
+
+void CommitCheck::writes(GrainActivation& grain, std::uint64_t write_id)
+{
+    std::shared_ptr<Writes>& writes = grains_[&grain];
+    if (writes == nullptr) {
+        writes = std::make_shared<Writes>(Writes{grain.text()});
+    }
+    writes->open[++writes->begun] = write_id;
+    open_[write_id] = {writes, writes->begun};
+    mark(grain, writes);
+}
+
+void CommitCheck::stored(std::uint64_t write_id)
+{
+    auto const found = open_.find(write_id);
+    if (found == open_.end()) {
+        return;
+    }
+    auto const [writes, number] = found->second;
+    while (writes->stored < number) {
+        open_.erase(writes->open.extract(++writes->stored).mapped());
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,90 @@
+#include "sim/checks/order_check.hpp"
+
+#include <janus/detail/message/envelope.hpp>
+
+#include "message/dead_letter.hpp"
+#include "message/grain_directory.hpp"
+#include "message/runtime.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// The same on all nodes.
+std::string receiver_name(Address receiver, NodeId home)
+{
+    if (!receiver.is_grain()) {
+        return std::to_string(home) + '/' + std::to_string(receiver.number);
+    }
+    GrainName const name = receiver.cell->runtime->grains->name_of(receiver.generation);
+    return std::string(name.type) + ':' + name.key;
+}
+
+std::string text_of(Envelope const& envelope)
+{
+    PayloadOperations const& payload = *envelope.operations;
+    return message_text(payload.type_name,
+                        payload.case_name(const_cast<Envelope&>(envelope).payload()));
+}
+
+} // namespace
+
+OrderCheck::Stamp OrderCheck::stamp_of(Envelope const& envelope, NodeId here,
+                                       std::string const& receiver)
+{
+    auto const known = stamps_.extract(&envelope);
+    return known ? known.mapped() : Stamp{&last_taken_[{here, receiver}], ++serial_};
+}
+
+void OrderCheck::departs(Crossing const& message)
+{
+    std::string const receiver = receiver_name(message.receiver, message.to);
+    under_way_[{message.from, message.to, receiver}].push_back(
+        {std::hash<std::string_view>()(message.bytes),
+         stamp_of(message.envelope, message.from, receiver), verdict_.now()});
+}
+
+std::optional<std::int64_t> OrderCheck::arrives(Crossing const& message)
+{
+    auto const way =
+        under_way_.find({message.from, message.to, receiver_name(message.receiver, message.to)});
+    if (way == under_way_.end()) {
+        return {};
+    }
+    // Those before it were refused, or it has passed them: then they will be missed here.
+    std::list<UnderWay>& sent = way->second;
+    auto const found =
+        std::ranges::find(sent, std::hash<std::string_view>()(message.bytes), &UnderWay::hash);
+    if (found == sent.end()) {
+        verdict_.note(text_of(message.envelope) + " has arrived twice or out of order");
+        return {};
+    }
+    UnderWay const arrived = *found;
+    sent.erase(sent.begin(), std::next(found));
+    if (message.delay <= 0) { // a timer takes its place in the order when it fires
+        stamps_[&message.envelope] = arrived.stamp;
+    }
+    return arrived.left;
+}
+
+void OrderCheck::takes(Cell& cell, Envelope const& envelope)
+{
+    Address const receiver = address_of(cell);
+    if (!receiver.is_grain() && !stamps_.contains(&envelope)) {
+        return; // it has been in this one mailbox only, as all others of its node
+    }
+    NodeId const here = cell.runtime->nodes->home_of({});
+    auto const [last_taken, serial] = stamp_of(envelope, here, receiver_name(receiver, here));
+    if (last_taken != nullptr && std::exchange(*last_taken, serial) >= serial) {
+        verdict_.note(text_of(envelope) + " was overtaken by a later message of its node");
+    }
+}
+
+void OrderCheck::forget_taken()
+{
+    for (auto& [pair, serial] : last_taken_) {
+        serial = 0;
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,101 @@
+#include "sim/checks/progress_check.hpp"
+
+#include "actor/extras.hpp"
+#include "grain/grain_host.hpp"
+#include "message/inbox_level.hpp"
+#include "message/runtime.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A move is given up after a second, and takes a dozen trips to nodes and store of up to 200 ms.
+constexpr std::int64_t longest_pause = 4'000;
+// A reminder that no node has in memory is looked for every second, when it is a second late.
+constexpr std::int64_t latest_reminder = 4'000 + longest_pause;
+
+} // namespace
+
+void ProgressCheck::wakes(GrainActivation const& grain)
+{
+    ends_wait_of_message(grain);
+    reminders_.erase(row_of(grain));
+}
+
+void ProgressCheck::ends_wait_of_message(GrainActivation const& grain)
+{
+    if (!messages_.empty()) {
+        messages_.erase(row_of(grain));
+    }
+}
+
+void ProgressCheck::reminds(GrainActivation const& grain, std::int64_t due)
+{
+    reminders_.erase(row_of(grain));
+    if (verdict_.clock.wall_nanoseconds() / 1'000'000 < due) {
+        verdict_.note("a reminder of " + grain.text() + " has come early");
+    }
+}
+
+// Under another `@persist` a row may show a reminder that has rung, or is forgotten.
+ProgressCheck::Grains ProgressCheck::overdue(std::map<StoreKey, StoreRow> const& rows,
+                                             Roster const& roster) const
+{
+    Grains found;
+    std::int64_t const now = verdict_.clock.wall_nanoseconds() / 1'000'000;
+    for (GrainType const* const type : program_grain_types()) {
+        auto const can_host = [type](Member const& member) {
+            return member.status == Member::active && member.revision_of(type->name) != 0;
+        };
+        if (type->persist != Persist::turn || std::ranges::none_of(roster.members, can_host)) {
+            continue;
+        }
+        for (auto row = rows.lower_bound({std::string(type->name), {}});
+             row != rows.end() && row->first.type == type->name; ++row) {
+            if (row->second.next_reminder != 0 && row->second.next_reminder <= now) {
+                found[row->first] =
+                    std::string(shown_name(type->name)) + type->key_text(row->first.key);
+            }
+        }
+    }
+    return found;
+}
+
+void ProgressCheck::follow(Waits& waits, Grains const& waiting, std::set<StoreKey> const& busy,
+                           std::int64_t limit, std::string const& complaint)
+{
+    std::erase_if(waits, [&](auto const& one) {
+        return !waiting.contains(one.first) || busy.contains(one.first);
+    });
+    for (auto const& [grain, text] : waiting) {
+        std::int64_t const since = waits.try_emplace(grain, verdict_.now()).first->second;
+        if (verdict_.calm_time(since, verdict_.now()) > limit) {
+            verdict_.note(text + complaint);
+        }
+    }
+}
+
+void ProgressCheck::look(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
+                         Roster const& roster)
+{
+    Grains awaited;
+    std::set<StoreKey> busy;
+    for (Runtime* const node : nodes) {
+        node->for_each_cell([&](Cell& cell) {
+            if (cell.extras == nullptr || cell.extras->grain == nullptr) {
+                return;
+            }
+            GrainActivation const& grain = activation_of(cell);
+            std::uintptr_t const inbox = cell.inbox.load(std::memory_order_relaxed);
+            if (grain.is_awake() && (inbox & receiving) == 0) {
+                busy.insert(row_of(grain));
+            } else if (cell.queue != nullptr || newest(inbox) != nullptr) {
+                awaited[row_of(grain)] = grain.text();
+            }
+        });
+    }
+    follow(messages_, awaited, busy, longest_pause, " is free, but its messages wait too long");
+    follow(reminders_, overdue(rows, roster), busy, latest_reminder, " is not reminded");
+}
+
+} // namespace janus::detail

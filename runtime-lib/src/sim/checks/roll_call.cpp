@@ -1,0 +1,51 @@
+#include "sim/checks/roll_call.hpp"
+
+#include <janus/detail/message/asking.hpp>
+
+#include "placement/route.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+struct Question {
+    std::string grain;
+    std::shared_ptr<Reply<NodeId>> host = std::make_shared<Reply<NodeId>>(); // made in a turn
+
+    bool is_open() const
+    {
+        return host->answer_slot() == nullptr || !host->answer_slot()->is_answered();
+    }
+};
+
+} // namespace
+
+void call_the_roll(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
+                   SimExecutor& executor, Verdict& verdict)
+{
+    std::vector<Question> open;
+    for (Runtime* const node : nodes) {
+        for (auto const& [key, row] : rows) {
+            Address const grain = node->grains->find(key.type, key.key, {});
+            if (grain.cell != nullptr) { // else it is not of this program
+                open.push_back({activation_of(*grain.cell).text()});
+                post_to_route(grain, [host = open.back().host](Route& route) {
+                    route.find_host(*host = Reply<NodeId>::create());
+                });
+            }
+        }
+    }
+    auto const all_have_answered = [](void* context) {
+        auto& left = *static_cast<std::vector<Question>*>(context);
+        while (!left.empty() && !left.back().is_open()) {
+            left.pop_back();
+        }
+        return left.empty();
+    };
+    if (!executor.run_until(all_have_answered, &open,
+                            verdict.clock.boot_nanoseconds() + seconds(30).nanoseconds())) {
+        verdict.note("after healing, " + open.back().grain + " does not answer");
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,135 @@
+// The checks that a simulation makes for any program: each finds the bug that is planted for it.
+
+#include <catch2/catch.hpp>
+
+#include <janus/supervisor.hpp>
+
+#include "sample_grains.hpp"
+
+namespace world_test {
+
+struct Harbour : janus::Supervisor {
+    janus::Strategy strategy() const override { return janus::Strategy::one_for_all; }
+    janus::List<janus::ChildSpec> children() const override
+    {
+        return {janus::child<Port>("east"), janus::child<Port>("west")};
+    }
+};
+
+// Slow, and with a small mailbox.
+struct Bottleneck {
+    explicit Bottleneck(std::int64_t) {}
+    janus::Behaviour run(janus::Mailbox<PortMsg>& inbox)
+    {
+        for (;;) {
+            co_await inbox.next();
+            auto sleeping = janus::sleep(janus::milliseconds(200));
+            co_await sleeping;
+        }
+    }
+    template <class Archive> void serialize(Archive&, unsigned) {}
+};
+
+} // namespace world_test
+
+template <> struct janus::actor_traits<world_test::Harbour> {
+    static constexpr std::string_view name = "world_test.Harbour";
+};
+
+template <> struct janus::actor_traits<world_test::Bottleneck> {
+    using message = wire_sample::PortMsg;
+    using key = std::tuple<std::int64_t>;
+    static constexpr janus::MailboxOptions mailbox{.capacity = 4};
+    static constexpr std::string_view name = "world_test.Bottleneck";
+};
+
+namespace world_test {
+
+namespace {
+
+using Site = janus::Faults::Site;
+using Planted = std::optional<Site>;
+
+// Not by what the scenario itself sees, nor by another check.
+void must_find(Site bug, std::string const& complaint,
+               std::function<std::string(std::uint64_t, Planted)> const& scenario)
+{
+    CAPTURE(complaint);
+    std::uint64_t seed = 1;
+    while (scenario(seed, bug).find(complaint) == std::string::npos) {
+        REQUIRE(++seed <= 200);
+    }
+    CAPTURE(seed);
+    CHECK(scenario(seed, {}) == "");
+}
+
+} // namespace
+
+// Under sanitizers it would take a minute, and show no more.
+#if !JANUS_SANITIZED
+TEST_CASE("planted bugs of grains are found without the help of the program", "[cluster]")
+{
+    auto const workload = [](std::uint64_t seed, Planted bug) { return run_workload(seed, bug); };
+    must_find(Site::bug_sends_before_commit, "before its state was stored", workload);
+    must_find(Site::bug_delivers_twice, "has arrived twice", workload);
+    must_find(Site::bug_leaves_early, "was overtaken", workload);
+    must_find(Site::bug_stalls_move, "its messages wait too long", workload);
+    must_find(Site::bug_reminds_early, "has come early", workload);
+}
+#endif
+
+TEST_CASE("a reminder that is forgotten with its node is found", "[cluster]")
+{
+    must_find(Site::bug_forgets_reminder, "is not reminded", [](std::uint64_t seed, Planted bug) {
+        Grains sim(seed, 3, "none", bug);
+        REQUIRE(sim.move(1, "node-2") == "");
+        sim.ask(1, Tally::set_reminder);
+        sim.world.crash(1);
+        sim.pass(janus::seconds(30));
+        return sim.finish();
+    });
+}
+
+TEST_CASE("a node that does not stop at a full mailbox is found", "[cluster]")
+{
+    must_find(Site::bug_hides_full_mailbox, "full mailbox", [](std::uint64_t seed, Planted bug) {
+        Grains sim(seed, 2, "none", bug);
+        auto const grain = sim.world.node(0).grain<Bottleneck>(1);
+        for (int i = 0; i < 100; ++i) {
+            grain.tell(PortMsg::Count{i, {}});
+            sim.pass(janus::milliseconds(100));
+        }
+        return sim.finish();
+    });
+}
+
+TEST_CASE("a grain that other nodes cannot reach is found, though none has tried", "[cluster]")
+{
+    must_find(Site::bug_ignores_applicant, "does not answer", [](std::uint64_t seed, Planted bug) {
+        Grains sim(seed, 2, "none", bug);
+        sim.ask(1, 1);
+        return sim.finish();
+    });
+}
+
+TEST_CASE("a grain that is busy for long breaks no invariant", "[cluster]")
+{
+    Grains sim(1, 3);
+    sim.flood(1, 0, 1, 1);
+    sim.pass(janus::seconds(1));
+    sim.flood(1, 0, 3, 100'000);
+    sim.pass(janus::seconds(20));
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a supervisor that breaks its strategy is found, also on one node", "[cluster]")
+{
+    must_find(Site::bug_restarts_wrongly, "breaks its rules", [](std::uint64_t seed, Planted bug) {
+        Cluster sim(seed, 1, "none", bug);
+        sim.world.node(0).start<Harbour>().child<PortMsg>("east").kill();
+        sim.pass(janus::seconds(1));
+        return sim.finish();
+    });
+}
+
+} // namespace world_test
