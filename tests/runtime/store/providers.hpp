@@ -1,24 +1,72 @@
 #pragma once
-// Each kind of store, new for one test. PostgresqlServer is one too.
+// Each kind of store, new for one test, and what can go wrong with it. PostgresqlServer is one too.
+//   lose_answer(store, send)    `send` begins a commit, of which the store cannot tell the outcome
+//   begin_outage, end_outage    but for memory, which cannot be away from its process
 
+#include "failing_disk.hpp"
 #include "postgresql_server.hpp"
-#include "store/memory_store.hpp"
+#include "sim/model_store.hpp"
+#include "store/faulty_store.hpp"
 #include "temporary_folder.hpp"
 
-struct MemoryProvider {
-    std::unique_ptr<janus::Store> open() { return janus::open_memory_store(); }
+// The stores in memory lose answers as they do in a simulation.
+class LosesAnswers : public janus::Faults {
+public:
+    void lose_answer(janus::Store&, std::function<void()> const& send)
+    {
+        is_armed_ = true;
+        send();
+    }
+
+private:
+    bool strikes(Site site) noexcept override
+    {
+        return site == Site::outcome_unknown && std::exchange(is_armed_, false);
+    }
+    void later(std::function<void()> call) override { call(); }
+
+    bool is_armed_ = false;
 };
 
-struct ModelProvider {
-    janus::detail::MemoryRows model;
-    std::uint64_t nodes = 0;
-    std::unique_ptr<janus::Store> open() { return model.open(++nodes); }
+struct MemoryProvider : LosesAnswers {
+    std::unique_ptr<janus::Store> open()
+    {
+        return janus::detail::make_faulty(janus::open_memory_store(), *this);
+    }
+};
+
+struct ModelProvider : LosesAnswers {
+    janus::detail::ManualClock clock;
+    janus::detail::Timeline timeline{clock};
+    janus::detail::ModelStore model{timeline, 1};
+    std::size_t nodes = 0;
+
+    ModelProvider()
+    {
+        model.violated = [](std::string const& what) { FAIL_CHECK(what); };
+        model.stored = [](std::uint64_t) {};
+    }
+    std::unique_ptr<janus::Store> open()
+    {
+        return janus::detail::make_faulty(model.open(nodes++)->open("", ""), *this);
+    }
+    void begin_outage() { model.cut(0); }
+    void end_outage() { model.heal(); }
 };
 
 struct SqliteProvider {
+    FailingDisk disk;
     TemporaryFolder folder;
+
     std::unique_ptr<janus::Store> open()
     {
         return janus::open_store(folder.file("store.db"), "test");
     }
+    void lose_answer(janus::Store&, std::function<void()> const& send)
+    {
+        FailingDisk::fails_next_sync = true;
+        send();
+    }
+    void begin_outage() { FailingDisk::is_away = true; }
+    void end_outage() { FailingDisk::is_away = false; }
 };

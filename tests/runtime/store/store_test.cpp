@@ -235,7 +235,7 @@ TEMPLATE_TEST_CASE("reading changes nothing and a claim shuts the owner out", "[
 }
 
 TEMPLATE_TEST_CASE("rows are listed by their keys and by their reminders", "[store]",
-                   MemoryProvider, SqliteProvider, PostgresqlServer)
+                   MemoryProvider, ModelProvider, SqliteProvider, PostgresqlServer)
 {
     TestType provider;
     auto const store = provider.open();
