@@ -66,7 +66,8 @@ public:
         bug_stalls_move,
         bug_reminds_early,
         bug_forgets_reminder,
-        bug_ignores_applicant
+        bug_ignores_applicant,
+        bug_overtakes_itself
     };
 
     virtual ~Faults() = default;

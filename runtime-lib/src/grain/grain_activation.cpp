@@ -115,6 +115,7 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     }
     wanted_ = false;
     now_ = std::make_unique<Incarnation>();
+    now_->effects.receivers = route_ ? &route_->receivers() : nullptr;
     now_->rung_for = rings ? alarm_->due : 0;
     RequestShare(first_request(cell_)).give_to(cell_);
     refusal_ = AskError{AskError::ActorCrashed{}};

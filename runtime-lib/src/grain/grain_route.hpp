@@ -7,6 +7,7 @@
 #include <janus/store.hpp>
 
 #include "message/grain_directory.hpp"
+#include "message/recent_receivers.hpp"
 
 namespace janus::detail {
 
@@ -45,6 +46,7 @@ public:
     virtual Option<String> destination() const = 0;
 
     // -- at any time
+    virtual RecentReceivers& receivers() = 0;
     virtual void take(GrainNote const& note) = 0;
     virtual void inherit(OwnedEnvelope message) = 0;
     // Its incarnation has; without one, it was killed.

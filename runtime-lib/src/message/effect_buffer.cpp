@@ -6,11 +6,16 @@
 #include <janus/detail/scheduler/current.hpp>
 
 #include "message/dead_letter.hpp"
+#include "message/recent_receivers.hpp"
 
 namespace janus::detail {
 
 void EffectBuffer::hold_message(Address to, Envelope* envelope)
 {
+    AnswerSlot const* const slot = request_slot(envelope->slot);
+    if (receivers != nullptr && (slot == nullptr || !slot->operations->is_request)) {
+        receivers->add(to);
+    }
     effects_.push_back(Effect{to, envelope, nullptr});
 }
 

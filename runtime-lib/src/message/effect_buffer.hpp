@@ -10,6 +10,8 @@
 
 namespace janus::detail {
 
+class RecentReceivers;
+
 class EffectBuffer {
 public:
     EffectBuffer() = default;
@@ -28,6 +30,9 @@ public:
     void release() noexcept;
     // Nothing was done: messages vanish, and who waits for an answer gets the error.
     void drop(AskError const& reason) noexcept;
+
+    // Learns of each message that is no request. Null unless the sender may move to another node.
+    RecentReceivers* receivers = nullptr;
 
 private:
     struct Effect {

@@ -36,7 +36,11 @@ struct GrainNote {
         offer,
         accept,
         shipped, // behind its last message
-        arrived
+        arrived,
+        // Likewise, about what the grain itself has sent; see Barrier.
+        hold,
+        holding,
+        go_on
     };
 
     std::uint8_t kind = 0;

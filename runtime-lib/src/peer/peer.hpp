@@ -40,6 +40,7 @@ public:
     // -- in its own turn
     void send_message(Address to, Envelope* envelope, std::int64_t delay = 0);
     void tell(Address grain, GrainNote note);
+    void keep_until_confirmed(std::shared_ptr<void const> token);
     void joined(std::string address);
     void lost();
     // The other node has dialled and said hello.
@@ -118,6 +119,7 @@ private:
     }
     void flush();
     void show_unconfirmed();
+    void drop_confirmed_tokens();
     void set_full_there(Address actor, bool is_full);
     void report_full(Address actor, ActorName const& name);
     void report_room();
@@ -134,6 +136,8 @@ private:
     bool has_compared_types_ = false;
     Session session_;
     BulkLane bulk_;
+    // With the end of the session that they wait for; none while large frames are still to go.
+    std::vector<std::pair<std::optional<std::uint64_t>, std::shared_ptr<void const>>> tokens_;
     FrameReader pieces_; // the other side's
     Pacing pacing_;
     bool is_awaited_ = false;          // something that is not written yet

@@ -33,9 +33,28 @@ void Peer::set_full_there(Address actor, bool is_full)
     has_full_there_.store(!full_there_.empty());
 }
 
+void Peer::keep_until_confirmed(std::shared_ptr<void const> token)
+{
+    tokens_.emplace_back(std::nullopt, std::move(token));
+    drop_confirmed_tokens();
+}
+
+void Peer::drop_confirmed_tokens()
+{
+    for (auto& [end, token] : tokens_) {
+        if (!end && bulk_.size() == 0) {
+            end = session_.end();
+        }
+    }
+    std::erase_if(tokens_, [this](auto const& one) {
+        return one.first && *one.first <= session_.end() - session_.unconfirmed();
+    });
+}
+
 // Until the other node has all, this one is not idle.
 void Peer::show_unconfirmed()
 {
+    drop_confirmed_tokens();
     std::size_t const now = unconfirmed();
     std::size_t const before = unconfirmed_.exchange(now);
     if (before == 0 && now != 0) {

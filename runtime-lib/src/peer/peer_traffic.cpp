@@ -178,6 +178,7 @@ void Peer::lost()
     disconnect();
     session_ = Session();
     bulk_ = BulkLane();
+    tokens_.clear();
     reader_ = pieces_ = FrameReader();
     requests_.clear();
     full_here_.clear();

@@ -43,6 +43,11 @@ void Peers::tell(Address grain, GrainNote note)
                  [grain, note = std::move(note)](Peer& peer) { peer.tell(grain, note); });
 }
 
+void Peers::keep_until_confirmed(Cell& way, std::shared_ptr<void const> token)
+{
+    post_to_peer(way, [token = std::move(token)](Peer& peer) { peer.keep_until_confirmed(token); });
+}
+
 void Peers::send_timer(Address grain, SuspendedTimer timer)
 {
     post_to_peer(*grain.cell, [this, grain, timer = std::move(timer)](Peer& peer) mutable {

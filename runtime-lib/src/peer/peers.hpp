@@ -48,6 +48,8 @@ public:
     void send_timer(Address grain, SuspendedTimer timer);
     // See GrainDirectory::inherit.
     void bequeath(Address grain, OwnedEnvelope message);
+    // Until the node that this cell leads to has all that was sent to it so far, or is lost.
+    void keep_until_confirmed(Cell& way, std::shared_ptr<void const> token);
 
     NodeId self() const noexcept { return self_.load(); }
     std::string const& cluster() const noexcept { return cluster_; }

@@ -40,6 +40,8 @@ public:
     // False if there can never have been so much.
     bool confirmed(std::uint64_t count);
     std::size_t unconfirmed() const noexcept { return bytes_.size() - confirmed_; }
+    // Bytes since its beginning.
+    std::uint64_t end() const noexcept { return dropped_ + bytes_.size(); }
 
 private:
     std::unique_ptr<Stream> stream_;

@@ -41,6 +41,8 @@ public:
     void add_watcher(Ticket ticket);
     void recall();
     bool has_holders();
+    // What is in the mailbox now is handled or shipped before any move, as that of other nodes is.
+    void keep_mailbox_ahead() { has_granted_ = true; }
 
     // Unless another is under way.
     void begin(Move move);

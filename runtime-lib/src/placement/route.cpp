@@ -25,13 +25,13 @@ bool Route::is_needed(bool is_wanted) const
 {
     return has_message(context_.cell) || is_wanted || is_watched() ||
            context_.cell.extras->stop_requested || !orders_.empty() || !askers_.empty() ||
-           !applicants_.empty() || inheritance_;
+           !applicants_.empty() || inheritance_ || !tokens_.empty();
 }
 
 bool Route::is_settled() const
 {
-    return !lookup_ && !inheritance_ && applicants_.empty() && !(hosting_ && hosting_->move()) &&
-           (!subscription_ || subscription_->is_granted);
+    return !lookup_ && !inheritance_ && !barrier_ && tokens_.empty() && applicants_.empty() &&
+           !(hosting_ && hosting_->move()) && (!subscription_ || subscription_->is_granted);
 }
 
 bool Route::is_lost() const
@@ -64,6 +64,7 @@ bool Route::forget_all()
 
 GrainRoute::Place Route::locate(bool is_wanted)
 {
+    watch_barrier();
     for (;;) {
         if (is_lost()) {
             if (!forget_all()) {
@@ -71,10 +72,13 @@ GrainRoute::Place Route::locate(bool is_wanted)
             }
         } else if (hosting_) {
             serve();
+            if (is_held()) {
+                return Place::unknown;
+            }
             if (!hosting_->must_leave()) {
                 return Place::here;
             }
-            if (!hosting_->ship_mailbox() ||
+            if (!raise_barrier() || !hosting_->ship_mailbox() ||
                 context_.runtime.strikes(Faults::Site::bug_stalls_move)) {
                 return Place::unknown;
             }
@@ -112,7 +116,11 @@ GrainRoute::Place Route::locate(bool is_wanted)
 
 bool Route::let_go()
 {
-    if (lookup_ || is_needed(false) || (hosting_ && hosting_->move())) {
+    if (lookup_ || is_needed(false) || (hosting_ && hosting_->move()) || barrier_ || is_held()) {
+        return false;
+    }
+    if (!receivers_.are_reached()) {
+        context_.wake_within(RecentReceivers::longest_way);
         return false;
     }
     bool const is_recent = context_.now() - used_ < RouteContext::much_later;
@@ -170,6 +178,10 @@ void Route::take(GrainNote const& note)
     case GrainNote::shipped:
     case GrainNote::arrived:
         return take_shipment_note(note);
+    case GrainNote::hold:
+    case GrainNote::holding:
+    case GrainNote::go_on:
+        return take_barrier_note(note);
     default:
         return hosting_ ? obey(note) : orders_.push_back(note);
     }
@@ -292,6 +304,7 @@ void Route::refuse(AskError const& error)
     redirect_applicants(0);
     answer_askers(0);
     orders_.clear();
+    tokens_.clear();
     attempts_ = 0;
 }
 
@@ -354,6 +367,9 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
             }
         }
         forward_message(cell, host);
+    }
+    for (Barrier::Token& token : std::exchange(tokens_, {})) {
+        context_.placement.peers.keep_until_confirmed(*host.cell, std::move(token));
     }
     if (std::exchange(cell.extras->stop_requested, false)) {
         context_.tell(ticket, {GrainNote::stop});

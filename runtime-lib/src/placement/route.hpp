@@ -6,6 +6,7 @@
 #include <janus/reply.hpp>
 
 #include "actor/own_timers.hpp"
+#include "placement/barrier.hpp"
 #include "placement/hosting.hpp"
 #include "placement/inheritance.hpp"
 #include "placement/lookup.hpp"
@@ -24,12 +25,15 @@ public:
     Permit permit() override;
     bool must_leave() override { return hosting_->must_leave(); }
     Option<String> destination() const override;
+    RecentReceivers& receivers() override { return receivers_; }
     void take(GrainNote const& note) override;
     void inherit(OwnedEnvelope message) override;
     void ended(ExitReason const& reason) override;
 
     // Answers with the host, once the moves asked for so far are over.
     void find_host(Reply<NodeId> reply) { askers_.push_back(std::move(reply)); }
+    // The token comes behind the messages that are in the mailbox now.
+    void follow(Barrier::Token token) { tokens_.push_back(std::move(token)); }
     // Nothing happens unless the grain is hosted here.
     void begin(Move move);
     // Neither does it move, nor is its host looked for.
@@ -52,6 +56,12 @@ private:
     bool forget_all();
     void serve();
     void obey(GrainNote const& order);
+    // False while what the grain has sent from here could be overtaken.
+    bool raise_barrier();
+    void watch_barrier();
+    // What it has sent from its former host may still be on its way.
+    bool is_held();
+    void take_barrier_note(GrainNote const& note);
     void hand_over();
     void take_shipment_note(GrainNote const& note);
     // False while it waits.
@@ -78,6 +88,12 @@ private:
     std::vector<Reply<NodeId>> askers_;
     std::unique_ptr<Inheritance> inheritance_;
     std::unique_ptr<Move> move_; // whose row is being given away
+
+    RecentReceivers receivers_{context_.runtime};
+    std::unique_ptr<Barrier> barrier_;   // of its last move from here
+    std::vector<Barrier::Token> tokens_; // of grains that have sent to it
+    Ticket hold_;                        // of its former host
+    std::int64_t held_until_ = 0;
 
     NodeId hint_ = 0; // who knows more than the store will soon
     // Somebody was told that it is here, which a sleep must not undo at once.

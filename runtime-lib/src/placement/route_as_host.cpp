@@ -10,6 +10,7 @@ GrainRoute::Permit Route::permit()
     if (is_lost()) {
         return Permit::lost;
     }
+    watch_barrier(); // its move may have failed
     serve();
     if (context_.has_lease() || context_.runtime.strikes(Faults::Site::bug_answers_without_lease)) {
         return Permit::held;
@@ -46,6 +47,9 @@ void Route::serve()
             hosting_->grant(ticket);
         }
         answer_askers(context_.self);
+        if (!std::exchange(tokens_, {}).empty()) {
+            hosting_->keep_mailbox_ahead();
+        }
     }
 }
 
@@ -107,6 +111,46 @@ void Route::inherit(OwnedEnvelope message)
 {
     if (inheritance_) {
         inheritance_->add(std::move(message));
+    }
+}
+
+bool Route::raise_barrier()
+{
+    if (std::vector<Address> const receivers = receivers_.take();
+        !receivers.empty() && !context_.runtime.strikes(Faults::Site::bug_overtakes_itself)) {
+        barrier_ = std::make_unique<Barrier>(context_, hosting_->move()->target, receivers);
+        watch_barrier();
+    }
+    return !barrier_ || barrier_->is_held();
+}
+
+void Route::watch_barrier()
+{
+    if (barrier_ && barrier_->tries_to_end()) {
+        barrier_.reset();
+    }
+}
+
+bool Route::is_held()
+{
+    std::int64_t const left = held_until_ == 0 ? 0 : held_until_ - context_.now();
+    if (left > 0) {
+        context_.wake_within(left);
+    }
+    return left > 0;
+}
+
+void Route::take_barrier_note(GrainNote const& note)
+{
+    Ticket const hold{note.from, note.ticket};
+    if (note.kind == GrainNote::hold) {
+        hold_ = hold;
+        held_until_ = context_.now() + RecentReceivers::longest_way;
+        context_.tell(hold, {GrainNote::holding});
+    } else if (note.kind == GrainNote::go_on && hold == hold_) {
+        held_until_ = 0;
+    } else if (note.kind == GrainNote::holding && barrier_) {
+        barrier_->take_answer(note);
     }
 }
 

@@ -34,6 +34,37 @@ TEST_CASE("a node that drains passes on the answers of a mailbox that has gone a
     CHECK(sim.ask(1, 0) == "100");
 }
 
+TEST_CASE("what grains send stays in order while they and their receiver are drained", "[cluster]")
+{
+    auto const heard = [](std::uint64_t seed, std::optional<janus::Faults::Site> bug) {
+        Grains sim(seed, 3, "none", bug);
+        Tally::counted = [](std::int64_t key, std::int64_t count) {
+            if (key != 0) {
+                janus::grain<Tally>(0).tell(PortMsg::Count{key << 32 | count, {}});
+            }
+        };
+        for (std::int64_t key = 0; key <= 4; ++key) {
+            REQUIRE(sim.move(key, "node-2") == "");
+        }
+        for (std::int64_t round = 0; round < 400; ++round) {
+            sim.flood(1 + round % 4, 0, 1, round % 100 < 50 ? 0 : 1);
+            sim.pass(janus::milliseconds(1));
+            if (round == 100) {
+                sim.world.drain(1);
+            }
+        }
+        sim.pass(janus::seconds(10));
+        return sim.ask(0, 0) + sim.finish();
+    };
+    bool is_seen = false;
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+        CAPTURE(seed);
+        CHECK(heard(seed, {}) == "400");
+        is_seen = is_seen || heard(seed, janus::Faults::Site::bug_overtakes_itself) != "400";
+    }
+    CHECK(is_seen);
+}
+
 TEST_CASE("a request that nobody waits for any more is not begun on another node", "[cluster]")
 {
     Grains sim(3, 2);

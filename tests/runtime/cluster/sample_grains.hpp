@@ -10,7 +10,11 @@ using janus::detail::Member;
 
 struct Grains : Cluster {
     using Cluster::Cluster;
-    ~Grains() { Tally::pause = 0; }
+    ~Grains()
+    {
+        Tally::pause = 0;
+        Tally::counted = nullptr;
+    }
 
     std::int64_t serial = 0;
 

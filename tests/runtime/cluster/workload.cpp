@@ -36,6 +36,9 @@ janus::Behaviour Tally::run(janus::Mailbox<PortMsg>& inbox)
             auto const before = last.get(number >> 32);
             count = before && *before >= number ? INT64_MIN : count + 1;
             last.set(number >> 32, number);
+            if (counted) {
+                counted(key, count);
+            }
         }
         if (reply) {
             reply.send(count);
@@ -62,8 +65,17 @@ public:
             note(now() < reminder_set_ + 15'000 ? "a reminder has come early" : "");
             awaits_reminder_ = false;
         };
+        Tally::counted = [this](std::int64_t key, std::int64_t count) {
+            if (relays_ && key < listener && count > 0) {
+                janus::grain<Tally>(listener).tell(PortMsg::Count{key << 32 | count, {}});
+            }
+        };
     }
-    ~Workload() { before_message = reminded = nullptr; }
+    ~Workload()
+    {
+        before_message = reminded = nullptr;
+        Tally::counted = nullptr;
+    }
 
     std::string run()
     {
@@ -87,6 +99,11 @@ public:
                  : seen_[key] < sent_[key] && !may_lose_ ? "a message is lost"
                                                          : "");
         }
+        if (relays_ && is_calm_) {
+            auto const heard =
+                world.node(0).run([] { return ask_port(janus::grain<Tally>(listener), 0); });
+            note(heard.starts_with('-') ? "the messages of a grain are out of order" : "");
+        }
         std::string const violation = sim_.finish();
         return violation.empty() ? problem_ : violation;
     }
@@ -95,6 +112,7 @@ public:
 
 private:
     static constexpr std::size_t grains = 6;
+    static constexpr std::int64_t listener = 100; // the others send to it
 
     World::Settings settings(std::optional<janus::Faults::Site> planted)
     {
@@ -116,6 +134,7 @@ private:
         }
         made.faults.refuse = random_.next() >> 62 == 0;
         may_lose_ = may_lose_ || made.faults.failover || made.faults.refuse;
+        relays_ = moves_ && !made.faults.failover;
         is_calm_ = !may_lose_ && !made.faults.store && !made.faults.net && !made.faults.freeze &&
                    !made.faults.drain;
         return made;
@@ -143,8 +162,9 @@ private:
             std::size_t const key = random_.next() % grains;
             bool const writes = random_.next() % (key % 2 == 0 ? 2 : 8) == 0;
             if (moves_ && random_.next() % 8 == 0) {
+                std::size_t const moved = random_.next() % (grains + (relays_ ? 1 : 0));
                 sim_.world.member(node).placement().host.tell(
-                    janus::grain<Tally>(random_.next() % grains).address(),
+                    janus::grain<Tally>(moved == grains ? listener : moved).address(),
                     {.kind = janus::detail::GrainNote::move, .node = 1 + random_.next() % 3});
             }
             for (std::uint64_t more = writes ? random_.next() % 12 : 0; more > 0; --more) {
@@ -185,6 +205,7 @@ private:
 
     janus::detail::SeededRandom random_;
     bool moves_ = false;
+    bool relays_ = false;
     bool may_lose_ = false;   // messages
     bool may_forget_ = false; // acknowledged writes
     bool is_over_ = false;

@@ -2,6 +2,7 @@
 // Callers on all nodes of a simulated cluster that write to and read from a few grains, while the
 // seed does its worst; what they see is checked as it happens.
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -14,12 +15,14 @@ namespace world_test {
 // Counts the messages whose number is not 0. That is a caller, and below it a serial number.
 class Tally {
 public:
-    explicit Tally(std::int64_t) {}
+    explicit Tally(std::int64_t its_key) : key(its_key) {}
     janus::Behaviour run(janus::Mailbox<PortMsg>& inbox);
     void on_reminder();
 
     static constexpr std::int64_t set_reminder = -1; // as the number
     static inline std::int64_t pause = 0;            // milliseconds for each message
+    // In its turn, for each message that it has counted.
+    static inline std::function<void(std::int64_t key, std::int64_t count)> counted;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -28,6 +31,7 @@ public:
     }
 
 private:
+    std::int64_t const key;
     std::int64_t count = 0; // negative for good once a message has come out of order
     janus::HashMap<std::int64_t, std::int64_t> last;
 };

@@ -1,0 +1,37 @@
+#include "placement/barrier.hpp"
+
+#include "placement/route.hpp"
+
+namespace janus::detail {
+
+Barrier::Barrier(RouteContext& context, NodeId next_host, std::vector<Address> const& receivers)
+    : context_(context), hold_{next_host, context.placement.peers.new_number()}
+{
+    context_.tell(hold_, {GrainNote::hold});
+    Token const token(&context_.cell, [](Cell* cell) { wake(*cell); });
+    tokens_ = token;
+    for (Address const receiver : receivers) {
+        if (is_elsewhere(receiver)) {
+            context_.placement.peers.keep_until_confirmed(*receiver.cell, token);
+        } else {
+            post_to_route(receiver, [token](Route& route) { route.follow(token); });
+        }
+    }
+}
+
+void Barrier::take_answer(GrainNote const& note)
+{
+    is_held_ = is_held_ || hold_ == Ticket{note.from, note.ticket};
+}
+
+bool Barrier::tries_to_end()
+{
+    if (!tokens_.expired() && context_.now() < limit_) {
+        context_.wake_within(limit_ - context_.now());
+        return false;
+    }
+    context_.tell(hold_, {GrainNote::go_on});
+    return true;
+}
+
+} // namespace janus::detail

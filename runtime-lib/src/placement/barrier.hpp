@@ -1,0 +1,36 @@
+#pragma once
+// Barrier: keeps what a grain sends from its next node behind what it has sent from this one. A
+// token follows its last messages to each receiver, and the next host does not wake the grain until
+// all tokens are gone, for a second at most. The move itself does not wait for them: the receivers
+// may be moving too, and be waiting for this grain. Only in the grain's turns.
+
+#include "message/recent_receivers.hpp"
+#include "placement/route_context.hpp"
+
+namespace janus::detail {
+
+class Barrier {
+public:
+    // Who has one keeps it until what came before it is in the mailbox of its receiver's host.
+    using Token = std::shared_ptr<void const>;
+
+    // Once the grain sleeps.
+    Barrier(RouteContext& context, NodeId next_host, std::vector<Address> const& receivers);
+
+    // The next host's `holding`.
+    void take_answer(GrainNote const& note);
+    // The row may be given away.
+    bool is_held() const { return is_held_; }
+    // True: the next host has been told to go on.
+    bool tries_to_end();
+
+private:
+    RouteContext& context_;
+    Ticket const hold_;
+    std::int64_t const limit_ = context_.now() + RecentReceivers::longest_way;
+    std::shared_ptr<void const> const move_ = context_.placement.moves; // a drain waits for it
+    std::weak_ptr<void const> tokens_;
+    bool is_held_ = false;
+};
+
+} // namespace janus::detail
