@@ -54,7 +54,8 @@ TEST_CASE("what grains send stays in order while they and their receiver are dra
             }
         }
         sim.pass(janus::seconds(10));
-        return sim.ask(0, 0) + sim.finish();
+        std::string const count = sim.ask(0, 0);
+        return count + sim.finish();
     };
     bool is_seen = false;
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {

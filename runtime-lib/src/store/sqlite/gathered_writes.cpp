@@ -16,6 +16,15 @@ GatheredWrites& GatheredWrites::of(sqlite3_file* log)
     return static_cast<GatheredWrites&>(const_cast<sqlite3_io_methods&>(*log->pMethods));
 }
 
+// The file may know itself by its methods.
+int GatheredWrites::call(auto method, auto... arguments)
+{
+    sqlite3_io_methods const* const before = std::exchange(log_->pMethods, real_);
+    int const code = method(log_, arguments...);
+    log_->pMethods = before;
+    return code;
+}
+
 // Whatever else is done with the file ends the gathering, unless no page has been written yet: a
 // log that begins anew syncs its header first.
 template <auto method, class... Arguments>
@@ -26,7 +35,7 @@ int GatheredWrites::flush_and_call(sqlite3_file* log, Arguments... arguments)
     if (self.end_ > header_size) {
         self.end();
     }
-    return code != SQLITE_OK ? code : (self.real_->*method)(log, arguments...);
+    return code != SQLITE_OK ? code : self.call(self.real_->*method, arguments...);
 }
 
 GatheredWrites::GatheredWrites(sqlite3* database, std::string& buffer) : buffer_(buffer)
@@ -62,7 +71,7 @@ int GatheredWrites::write(void const* bytes, int size, sqlite3_int64 offset)
 int GatheredWrites::flush()
 {
     auto const size = static_cast<int>(buffer_.size());
-    int const code = size == 0 ? SQLITE_OK : real_->xWrite(log_, buffer_.data(), size, end_ - size);
+    int const code = size == 0 ? SQLITE_OK : call(real_->xWrite, buffer_.data(), size, end_ - size);
     buffer_.clear();
     return code;
 }

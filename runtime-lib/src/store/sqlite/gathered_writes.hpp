@@ -22,6 +22,7 @@ private:
     template <auto method, class... Arguments>
     static int flush_and_call(sqlite3_file* log, Arguments... arguments);
 
+    int call(auto method, auto... arguments);
     int write(void const* bytes, int size, sqlite3_int64 offset);
     int flush();
     void end();
