@@ -44,7 +44,7 @@ room() { # MESSAGES-UNDER-WAY
     compute "$deliveries / ($(cpu) - $cpu_before)"
 }
 
-latency() { members --rate "${half_rate[$side]}" "$@" && echo "$p99"; }
+latency() { members --rate "${half_rate[$side]}" --seconds 5 "$@" && echo "$p99"; }
 
 idle() {
     local empty
