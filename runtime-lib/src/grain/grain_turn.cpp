@@ -216,6 +216,9 @@ GrainActivation::Step GrainActivation::settle_receive()
         now_->reason = DeactivationReason::migrating;
         return commit_is_open() ? Step::wait : Step::sleep;
     }
+    if (route_ && !has_unstored_turns()) {
+        route_->receivers().note_released();
+    }
     if (commit_is_open()) {
         if (moment != Moment::at_rest || type_.persist != Persist::turn) {
             return Step::wait;

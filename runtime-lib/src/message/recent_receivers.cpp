@@ -9,10 +9,22 @@ namespace janus::detail {
 
 void RecentReceivers::add(Address receiver)
 {
-    if (is_elsewhere(receiver)) {
-        last_[{runtime_.nodes->home_of(receiver), 0}] = {receiver, runtime_.coarse_milliseconds()};
-    } else if (receiver.is_grain()) {
-        last_[{0, receiver.generation}] = {receiver, runtime_.coarse_milliseconds()};
+    constexpr std::size_t most_held = 4'096; // the commits of a busy grain follow without a gap
+    if (held_.size() == most_held) {
+        note_released();
+    }
+    if ((is_elsewhere(receiver) || receiver.is_grain()) &&
+        (held_.empty() || held_.back() != receiver)) {
+        held_.push_back(receiver);
+    }
+}
+
+void RecentReceivers::note_released()
+{
+    for (Address const receiver : std::exchange(held_, {})) {
+        auto const key = is_elsewhere(receiver) ? Key{runtime_.nodes->home_of(receiver), 0}
+                                                : Key{0, receiver.generation};
+        last_[key] = {receiver, runtime_.coarse_milliseconds()};
     }
     if (last_.size() > 2 * kept_ + 8) {
         forget_arrived();
@@ -21,12 +33,14 @@ void RecentReceivers::add(Address receiver)
 
 bool RecentReceivers::are_reached()
 {
+    note_released();
     forget_arrived();
     return last_.empty();
 }
 
 std::vector<Address> RecentReceivers::take()
 {
+    note_released();
     forget_arrived();
     std::vector<Address> receivers;
     for (auto const& [key, sent] : std::exchange(last_, {})) {

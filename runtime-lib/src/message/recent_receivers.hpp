@@ -16,12 +16,17 @@ public:
 
     explicit RecentReceivers(Runtime& runtime) : runtime_(runtime) {}
 
+    // Of a message that is held back until a commit.
     void add(Address receiver);
+    // All have left by now.
+    void note_released();
+    // These two: once the sender sleeps.
     bool are_reached();
     // Of the actors on another node, one stands for all.
     std::vector<Address> take();
 
 private:
+    using Key = std::pair<std::uint64_t, std::uint32_t>; // a node, or a grain
     struct Sent {
         Address receiver;
         std::int64_t at;
@@ -30,8 +35,9 @@ private:
     void forget_arrived();
 
     Runtime& runtime_;
-    std::map<std::pair<std::uint64_t, std::uint32_t>, Sent> last_; // by node, or by grain
-    std::size_t kept_ = 0;                                         // when some were last forgotten
+    std::vector<Address> held_;
+    std::map<Key, Sent> last_;
+    std::size_t kept_ = 0; // when some were last forgotten
 };
 
 } // namespace janus::detail

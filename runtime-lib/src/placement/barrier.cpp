@@ -4,8 +4,9 @@
 
 namespace janus::detail {
 
-Barrier::Barrier(RouteContext& context, NodeId next_host, std::vector<Address> const& receivers)
-    : context_(context), hold_{next_host, context.placement.peers.new_number()}
+Barrier::Barrier(RouteContext& context, Move const& move, std::vector<Address> const& receivers)
+    : context_(context), hold_{move.target, context.placement.peers.new_number()},
+      begun_(move.begun)
 {
     context_.tell(hold_, {GrainNote::hold});
     Token const token(&context_.cell, [](Cell* cell) { wake(*cell); });

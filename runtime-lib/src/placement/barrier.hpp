@@ -5,7 +5,7 @@
 // may be moving too, and be waiting for this grain. Only in the grain's turns.
 
 #include "message/recent_receivers.hpp"
-#include "placement/route_context.hpp"
+#include "placement/hosting.hpp"
 
 namespace janus::detail {
 
@@ -15,8 +15,10 @@ public:
     using Token = std::shared_ptr<void const>;
 
     // Once the grain sleeps.
-    Barrier(RouteContext& context, NodeId next_host, std::vector<Address> const& receivers);
+    Barrier(RouteContext& context, Move const& move, std::vector<Address> const& receivers);
 
+    // And not of an earlier one, which has failed.
+    bool is_of(Move const& move) const { return move.begun == begun_ && move.target == hold_.node; }
     // The next host's `holding`.
     void take_answer(GrainNote const& note);
     // The row may be given away.
@@ -27,6 +29,7 @@ public:
 private:
     RouteContext& context_;
     Ticket const hold_;
+    std::int64_t const begun_;
     std::int64_t const limit_ = context_.now() + RecentReceivers::longest_way;
     std::shared_ptr<void const> const move_ = context_.placement.moves; // a drain waits for it
     std::weak_ptr<void const> tokens_;

@@ -114,6 +114,14 @@ bool Hosting::has_holders()
     return !holders_.empty();
 }
 
+void Hosting::keep_mailbox_ahead()
+{
+    has_granted_ = true;
+    if (move_ && stage_ == Stage::working_off) {
+        absorb(context_.cell);
+    }
+}
+
 void Hosting::begin(Move move)
 {
     if (move_ || move.target == 0 || move.target == context_.self) {

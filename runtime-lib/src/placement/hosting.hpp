@@ -42,7 +42,7 @@ public:
     void recall();
     bool has_holders();
     // What is in the mailbox now is handled or shipped before any move, as that of other nodes is.
-    void keep_mailbox_ahead() { has_granted_ = true; }
+    void keep_mailbox_ahead();
 
     // Unless another is under way.
     void begin(Move move);

@@ -183,7 +183,7 @@ void Route::take(GrainNote const& note)
     case GrainNote::go_on:
         return take_barrier_note(note);
     default:
-        return hosting_ ? obey(note) : orders_.push_back(note);
+        return hosting_ && !is_held() ? obey(note) : orders_.push_back(note);
     }
 }
 
@@ -269,7 +269,7 @@ void Route::found(LoadResult result)
         inherited->put_into_mailbox(epoch);
     }
     if (context_.placement.is_draining) {
-        hosting_->begin(
+        begin(
             {context_.placement.choose_another(grain().type()), "drain", context_.placement.moves});
     }
 }
@@ -347,7 +347,9 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
         context_.tell(ticket, {GrainNote::wake});
     }
     bool moves = false;
-    for (GrainNote const& order : std::exchange(orders_, {})) {
+    // During its barrier they wait here, where this ticket would pass for their outcome.
+    for (GrainNote const& order :
+         barrier_ ? std::vector<GrainNote>() : std::exchange(orders_, {})) {
         moves = moves || order.kind == GrainNote::move;
         context_.tell(ticket, order);
     }
@@ -358,7 +360,9 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
         unsubscribe();
         return locate(false);
     }
-    answer_askers(ticket.node);
+    if (orders_.empty()) {
+        answer_askers(ticket.node);
+    }
     while (has_message(cell)) {
         if (!has_capacity(host)) {
             context_.runtime.add_waiting_sender(*host.cell, cell);

@@ -33,7 +33,7 @@ void Route::deactivated()
 
 void Route::serve()
 {
-    if (!hosting_->move()) {
+    if (!hosting_->move() && !is_held()) {
         for (GrainNote const& order : std::exchange(orders_, {})) {
             obey(order);
         }
@@ -43,13 +43,18 @@ void Route::serve()
     }
     hosting_->watch_move();
     if (!hosting_->move() && !context_.runtime.strikes(Faults::Site::bug_ignores_applicant)) {
+        // A ticket says that the orders before it are done. But the hold may end only with one.
         for (Ticket const ticket : std::exchange(applicants_, {})) {
-            hosting_->grant(ticket);
+            orders_.empty() || ticket.node == hold_.node ? hosting_->grant(ticket)
+                                                         : applicants_.push_back(ticket);
         }
-        answer_askers(context_.self);
-        if (!std::exchange(tokens_, {}).empty()) {
-            hosting_->keep_mailbox_ahead();
+        if (orders_.empty()) {
+            answer_askers(context_.self);
         }
+    }
+    if (!tokens_.empty() && !hosting_->is_leaving()) {
+        hosting_->keep_mailbox_ahead();
+        tokens_.clear();
     }
 }
 
@@ -76,7 +81,8 @@ void Route::obey(GrainNote const& order)
 void Route::begin(Move move)
 {
     auto const roster = context_.placement.roster();
-    if (hosting_ && roster->is_active(move.target) &&
+    // Its former host may need a ticket to end the hold, and gets none during a move.
+    if (hosting_ && !is_held() && roster->is_active(move.target) &&
         roster->find(move.target)->revision_of(grain().type().name) != 0) {
         hosting_->begin(std::move(move));
     }
@@ -116,9 +122,12 @@ void Route::inherit(OwnedEnvelope message)
 
 bool Route::raise_barrier()
 {
+    if (barrier_ && !barrier_->is_of(*hosting_->move())) {
+        return false;
+    }
     if (std::vector<Address> const receivers = receivers_.take();
         !receivers.empty() && !context_.runtime.strikes(Faults::Site::bug_overtakes_itself)) {
-        barrier_ = std::make_unique<Barrier>(context_, hosting_->move()->target, receivers);
+        barrier_ = std::make_unique<Barrier>(context_, *hosting_->move(), receivers);
         watch_barrier();
     }
     return !barrier_ || barrier_->is_held();

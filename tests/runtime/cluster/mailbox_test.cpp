@@ -66,6 +66,48 @@ TEST_CASE("what grains send stays in order while they and their receiver are dra
     CHECK(is_seen);
 }
 
+TEST_CASE("a grain that has moved waits for a slow link of its former node", "[cluster]")
+{
+    Grains sim(1, 3);
+    Tally::counted = [](std::int64_t key, std::int64_t count) {
+        if (key == 1) {
+            janus::grain<Tally>(0).tell(PortMsg::Count{count, {}});
+        }
+    };
+    REQUIRE(sim.move(0, "node-3") == "");
+    REQUIRE(sim.move(1, "node-2") == "");
+    sim.ask(1, 1);
+    sim.pass(janus::seconds(1));
+    sim.world.cut(1, 2);
+    sim.world.after(janus::milliseconds(400), [&] { sim.world.heal(); });
+    sim.ask(1, 2);
+    REQUIRE(sim.move(1, "node-1") == "");
+    sim.ask(1, 3);
+    sim.pass(janus::seconds(1));
+    CHECK(sim.ask(0, 0) == "3");
+}
+
+TEST_CASE("a grain that sends to itself moves twice in a row without a long pause", "[cluster]")
+{
+    Grains sim(1, 3);
+    REQUIRE(sim.move(1, "node-1") == "");
+    Tally::pause = 1;
+    Tally::counted = [](std::int64_t key, std::int64_t count) {
+        if (count <= 296) {
+            janus::grain<Tally>(key).tell(PortMsg::Count{std::int64_t{9} << 32 | count, {}});
+        }
+    };
+    sim.flood(1, 0, 4, 1);
+    sim.pass(janus::milliseconds(20));
+    std::int64_t const begun = sim.now();
+    REQUIRE(sim.move(1, "node-2") == "");
+    REQUIRE(sim.move(1, "node-3") == "");
+    CHECK(sim.now() - begun < 900);
+    sim.pass(janus::seconds(30));
+    CHECK(sim.ask(1, 0) == "300");
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("a request that nobody waits for any more is not begun on another node", "[cluster]")
 {
     Grains sim(3, 2);
