@@ -133,7 +133,7 @@ void ClusterMember::begin_draining()
     placement_.is_draining = true;
     net_.after(0, [this] {
         membership_->begin_draining();
-        balancer_.drain([this] { has_drained_ = true; });
+        balancer_.drain([this](bool is_empty) { has_drained_ = is_empty; });
     });
 }
 

@@ -114,11 +114,13 @@ void Node::stop_program()
     if (std::exchange(stopped_, true)) {
         return;
     }
+    bool const was_empty = cluster_ && cluster_->has_drained(); // a grain may come late
     runtime_->begin_stopping();
     tell_network(*runtime_, &NodeNetwork::close_sockets);
     stop_actors(*runtime_);
     if (cluster_) { // their last messages may still be looking for their grains
-        wait_until([this] { return runtime_->is_idle(); }, options_.shutdown.millis());
+        wait_until([&] { return runtime_->is_idle() && (cluster_->has_drained() || !was_empty); },
+                   options_.shutdown.millis());
     }
     grains_->stop();
 }

@@ -42,7 +42,7 @@ void Balancer::each_second()
     }
 }
 
-void Balancer::drain(std::function<void()> done)
+void Balancer::drain(std::function<void(bool is_empty)> report)
 {
     constexpr long most_moves = 256;                         // as many as share a transaction
     bool const has_moves = placement_.moves.use_count() > 1; // first: one may end as a host
@@ -50,9 +50,8 @@ void Balancer::drain(std::function<void()> done)
     bool const has_more = std::ranges::any_of(program_grain_types(), [&](GrainType const* type) {
         return counts[type->name] != 0 && placement_.has_another(*type);
     });
-    if (!has_more && !has_moves && placement_.moves.use_count() == 1 && !placement_.is_relaying()) {
-        return done();
-    }
+    report(!has_more && !has_moves && placement_.moves.use_count() == 1 &&
+           !placement_.is_relaying());
     auto const room =
         static_cast<std::size_t>(std::max(most_moves - placement_.moves.use_count(), 0L));
     for (Address const grain : placement_.hosted(cursor_, has_more ? room : 0)) {
@@ -60,7 +59,7 @@ void Balancer::drain(std::function<void()> done)
             route.begin({placement.choose_another(route.grain().type()), "drain", token});
         });
     }
-    placement_.peers.net().after(5, [this, done] { drain(done); });
+    placement_.peers.net().after(5, [this, report] { drain(report); });
 }
 
 // By 2 % of this node's grains, until the other has 80 % of the mean.

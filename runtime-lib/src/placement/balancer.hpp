@@ -12,8 +12,9 @@ public:
     explicit Balancer(Placement& placement) : placement_(placement) {}
 
     void start() { each_second(); }
-    // Calls `done` when no grain is left here that another node could take.
-    void drain(std::function<void()> done);
+    // Says again and again whether a grain is left here that another node could take: who does not
+    // know of the drain yet may still give one to this node.
+    void drain(std::function<void(bool is_empty)> report);
     // The move that an operator has asked for, once.
     void obey(ClusterSettings const& settings);
 

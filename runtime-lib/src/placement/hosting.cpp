@@ -149,6 +149,19 @@ void Hosting::watch_move()
     move_.reset();
 }
 
+// Passed on like this node's own, the messages of other nodes could be overtaken.
+bool Hosting::stays_for_lost_target()
+{
+    if (shipment_ != Shipment::accepted || !is_node_lost(context_.on(move_->target))) {
+        return false;
+    }
+    context_.runtime.metrics.count("moves_total",
+                                   {{"reason", move_->reason}, {"outcome", "failed"}});
+    move_.reset();
+    stage_ = Stage::recalling;
+    return true;
+}
+
 bool Hosting::must_leave()
 {
     if (!move_ || is_leaving()) {

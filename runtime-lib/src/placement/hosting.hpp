@@ -48,6 +48,8 @@ public:
     void begin(Move move);
     // Gives it up if it has not got on for a second: the grain may wait for who waits for it.
     void watch_move();
+    // Once the grain sleeps. True: the move is given up, for nobody can take the mailbox over.
+    bool stays_for_lost_target();
     std::optional<Move> const& move() const { return move_; }
     bool is_leaving() const { return stage_ == Stage::leaving; }
 

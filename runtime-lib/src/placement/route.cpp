@@ -78,6 +78,9 @@ GrainRoute::Place Route::locate(bool is_wanted)
             if (!hosting_->must_leave()) {
                 return Place::here;
             }
+            if (hosting_->stays_for_lost_target()) {
+                continue;
+            }
             if (!raise_barrier() || !hosting_->ship_mailbox() ||
                 context_.runtime.strikes(Faults::Site::bug_stalls_move)) {
                 return Place::unknown;

@@ -108,6 +108,16 @@ TEST_CASE("a grain that sends to itself moves twice in a row without a long paus
     CHECK(sim.finish() == "");
 }
 
+TEST_CASE("a mailbox stays in order if the node that has accepted it dies", "[cluster]")
+{
+    CHECK(run_workload(2'788) == "");
+}
+
+TEST_CASE("a node that gets a grain after its drain still passes on all answers", "[cluster]")
+{
+    CHECK(run_workload(9'795) == "");
+}
+
 TEST_CASE("a request that nobody waits for any more is not begun on another node", "[cluster]")
 {
     Grains sim(3, 2);
