@@ -145,7 +145,7 @@ void GrainActivation::release_claims()
     }
     if (!route_ && now_->etag == 0 &&
         (!commits_ || commits_->state() == CommitQueue::State::failed)) {
-        host_.release({std::string(type_.name), key_});
+        host_.release(row_of(*this));
     }
     for (std::string_view const older : type_.older_names) {
         host_.release({std::string(older), key_});

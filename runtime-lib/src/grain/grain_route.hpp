@@ -11,6 +11,11 @@
 
 namespace janus::detail {
 
+inline StoreKey row_of(GrainActivation const& grain)
+{
+    return {std::string(grain.type().name), grain.key()};
+}
+
 class GrainRoute {
 public:
     enum class Place : std::uint8_t {

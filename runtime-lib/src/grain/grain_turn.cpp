@@ -109,7 +109,7 @@ bool GrainActivation::has_changed(Moment moment)
 void GrainActivation::start_commit(Moment moment)
 {
     StoreWrite write;
-    write.key = {std::string(type_.name), key_};
+    write.key = row_of(*this);
     write.epoch = now_->epoch;
     write.write_id = cell_.runtime->random().next();
     write.stored_at = cell_.runtime->clock().wall_nanoseconds() / 1'000'000;

@@ -145,8 +145,15 @@ void Hosting::watch_move()
     if (context_.now() - progress_ < 1'000) {
         return context_.wake_within(RouteContext::soon);
     }
-    context_.runtime.metrics.count("moves_total", {{"reason", move_->reason}, {"outcome", "busy"}});
+    give_up("busy");
+}
+
+void Hosting::give_up(std::string_view outcome)
+{
+    context_.runtime.metrics.count("moves_total",
+                                   {{"reason", move_->reason}, {"outcome", outcome}});
     move_.reset();
+    stage_ = Stage::recalling;
 }
 
 // Passed on like this node's own, the messages of other nodes could be overtaken.
@@ -155,10 +162,7 @@ bool Hosting::stays_for_lost_target()
     if (shipment_ != Shipment::accepted || !is_node_lost(context_.on(move_->target))) {
         return false;
     }
-    context_.runtime.metrics.count("moves_total",
-                                   {{"reason", move_->reason}, {"outcome", "failed"}});
-    move_.reset();
-    stage_ = Stage::recalling;
+    give_up("failed");
     return true;
 }
 

@@ -70,6 +70,7 @@ private:
     };
 
     void forget_lost_holders();
+    void give_up(std::string_view outcome); // the move
 
     RouteContext& context_;
     Address const address_;

@@ -28,7 +28,7 @@ public:
           self(placement.lease.holder())
     {}
 
-    StoreKey key() const { return {std::string(grain.type().name), grain.key()}; }
+    StoreKey key() const { return row_of(grain); }
     std::int64_t now() const { return now_milliseconds(cell); }
     bool has_lease() const { return placement.lease.is_held_by(self); }
 

@@ -117,7 +117,7 @@ std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const&
     std::uint32_t cursor = 0;
     for (Address const address : node.hosted(cursor, 100)) {
         GrainActivation const& grain = activation_of(*address.cell);
-        auto const row = rows.find({std::string(grain.type().name), grain.key()});
+        auto const row = rows.find(row_of(grain));
         if (!static_cast<Route const*>(grain.route())->is_lost() &&
             (row == rows.end() || row->second.owner != node.lease.holder())) {
             return grain.text() + " lives on a node that its row does not name";
@@ -132,7 +132,7 @@ std::string twin_among(std::set<StoreKey>& served, Placement& node)
     for (Address const address : node.hosted(cursor, 100)) {
         GrainActivation const& grain = activation_of(*address.cell);
         if (!static_cast<Route const*>(grain.route())->is_lost() &&
-            !served.insert({std::string(grain.type().name), grain.key()}).second) {
+            !served.insert(row_of(grain)).second) {
             return grain.text() + " lives on two nodes that serve";
         }
     }

@@ -5,9 +5,7 @@
 #include <algorithm>
 #include <string>
 
-#include <janus/detail/grain/grain_activation.hpp>
-#include <janus/store.hpp>
-
+#include "grain/grain_route.hpp"
 #include "sim/manual_clock.hpp"
 
 namespace janus::detail {
@@ -48,10 +46,5 @@ private:
     std::int64_t seen_ = 0;
     std::int64_t calm_since_ = 0;
 };
-
-inline StoreKey row_of(GrainActivation const& grain)
-{
-    return {std::string(grain.type().name), grain.key()};
-}
 
 } // namespace janus::detail

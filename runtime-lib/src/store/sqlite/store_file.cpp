@@ -235,8 +235,7 @@ try {
     SqliteStatement forget(connection_, "DELETE FROM claims WHERE owner = ?");
     for (std::int64_t const owner : owners) {
         if (!is_alive(owner)) {
-            forget.bind(1, owner).step();
-            forget.reset();
+            forget.bind(1, owner).run();
         }
     }
 } catch (SqliteError const&) {

@@ -42,8 +42,7 @@ void forget_ended(SqliteConnection& connection, StoreFile const& file, std::stri
     mine.reset();
     SqliteStatement forget(connection, "DELETE FROM processes WHERE number = ?");
     for (std::int64_t const number : ended) {
-        forget.bind(1, number).step();
-        forget.reset();
+        forget.bind(1, number).run();
     }
 }
 
@@ -59,8 +58,7 @@ std::set<std::string> types_of_others(SqliteConnection& connection, StoreFile co
                          "(SELECT min(first) FROM processes WHERE program = ?1), number)"
                          " WHERE number = ?3");
     note.bind(1, std::string_view(user.program)).bind(2, std::string_view(types));
-    note.bind(3, file.own_number()).step();
-    note.reset();
+    note.bind(3, file.own_number()).run();
     forget_ended(connection, file, user.program);
     SqliteStatement others(connection,
                            "SELECT DISTINCT types FROM processes WHERE program <> ?1 AND number >"
