@@ -60,6 +60,13 @@ void Membership::recovered(std::uint64_t timeline, RecoveringStore::Recovery con
     }
 }
 
+// The former server may have had its death, and other nodes its grains.
+bool Membership::may_have_died(std::uint64_t timeline) const
+{
+    return timeline_ != 0 && timeline != timeline_ && roster_.is_active(self_) &&
+           (lapsed_ > contact_ || !lease_.is_held());
+}
+
 // Rows and roster may name other owners and members than this node believes in.
 void Membership::rejoin_after_loss()
 {

@@ -98,6 +98,7 @@ bool Membership::may_promise() const
 
 void Membership::reconsider()
 {
+    lapsed_ = lease_.is_held() ? lapsed_ : now();
     if (is_leaving_ || !roster_.is_active(self_)) {
         lease_.revoke();
         return exchange();
@@ -179,6 +180,7 @@ void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t 
     bool const has_forgotten =
         result.version < version_ || (result.timeline != timeline_ && !found->follows(roster_)) ||
         found->view < view || (found->is_active(self_) && heartbeats_.counter_of(self_) <= counter);
+    bool const is_in_doubt = found->is_active(self_) && may_have_died(result.timeline);
     version_ = result.version;
     stored_ = *found;
     document_ = std::move(result.document);
@@ -187,6 +189,12 @@ void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t 
     if (has_forgotten) {
         roster_ = stored_;
         return rejoin_after_loss();
+    }
+    if (is_in_doubt) {
+        say(LogLevel::warning, "a standby has taken over while this node had no lease; it drops "
+                               "its grains and joins again");
+        roster_ = stored_;
+        return begin_as_new_member();
     }
     if (result.was_replaced) {
         probes_->retracted(stored_);

@@ -60,6 +60,7 @@ private:
     // -- failover.cpp
     void follow_timeline(std::uint64_t timeline);
     void recovered(std::uint64_t timeline, RecoveringStore::Recovery const& recovery);
+    bool may_have_died(std::uint64_t timeline) const;
     void rejoin_after_loss();
 
     // -- proposals.cpp
@@ -99,6 +100,7 @@ private:
     bool has_failed_ = false; // the last exchange
     std::int64_t next_beat_ = Probes::never;
     std::int64_t contact_ = Probes::never; // when the last beat was sent that succeeded
+    std::int64_t lapsed_ = Probes::never;  // when it last was without its lease
     std::int64_t listed_ = Probes::never;  // when it first saw itself in the roster
     std::int64_t next_attempt_ = Probes::never;
     std::string said_; // last, in the log

@@ -47,6 +47,7 @@ TEST_CASE("a standby that has everything stops no read and evicts nobody", "[clu
 {
     Grains sim(3, 3);
     REQUIRE(sim.ask(1, 1) == "1");
+    sim.pass(janus::seconds(2)); // a newcomer has no lease
     sim.world.store().copy_to_standby()();
     for (int i = 0; i < 30; ++i) {
         REQUIRE(sim.ask(1, 0) == "1");
@@ -86,6 +87,29 @@ TEST_CASE("a node that has given a member up joins again if that lives", "[clust
 {
     CHECK(run_workload(46'537) == "");
     CHECK(run_workload(64'449) == "");
+}
+
+TEST_CASE("a node whose death the standby forgot does not handle its old messages", "[cluster]")
+{
+    Grains sim(8, 3);
+    REQUIRE(sim.move(1, "node-2") == "");
+    sim.pass(janus::seconds(2));
+    sim.flood(1, 0, 5, 100);
+    sim.pass(janus::milliseconds(50));
+    sim.world.freeze(1, janus::seconds(60));
+    sim.world.cut(0, 1);
+    sim.world.cut(2, 1);
+    auto const fail_over = sim.world.store().copy_to_standby();
+    sim.pass(janus::seconds(6));
+    REQUIRE(sim.count(Member::dead) == 1);
+    sim.flood(1, 0, 3, 0);
+    REQUIRE(sim.ask(1, 0) == "3");
+    fail_over();
+    sim.pass(janus::milliseconds(1'500));
+    sim.world.heal();
+    sim.pass(janus::seconds(15));
+    CHECK(sim.ask(1, 0) == "3");
+    CHECK(run_workload(32'920) == "");
 }
 
 TEST_CASE("the simulator sees an acknowledged write being overwritten", "[cluster]")
