@@ -27,8 +27,7 @@ private:
 
 bool CompletionQueue::is_worthwhile() const
 {
-    constexpr std::int64_t many = 32;
-    return runtime_.pending() >= many && runtime_.executor() == nullptr;
+    return runtime_.awaits_many() && runtime_.executor() == nullptr;
 }
 
 void CompletionQueue::add(CommitQueue& commits)

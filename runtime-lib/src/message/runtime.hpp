@@ -120,7 +120,7 @@ public:
     // -- idleness (`cluster.idle()`): work that is in no cell, such as a commit or a restart delay
     void begin_pending() noexcept { pending_.fetch_add(1, std::memory_order_relaxed); }
     void end_pending() noexcept;
-    std::int64_t pending() const noexcept { return pending_.load(std::memory_order_relaxed); }
+    std::int64_t pending() const noexcept override { return pending_.load(); }
     // Wakes `cell` when nothing is going on; see `check_idle`.
     void wait_for_idle(Cell& cell);
     bool is_idle_wanted() const noexcept { return idle_wanted_.load(); }
@@ -136,7 +136,6 @@ private:
     void share_free_cells(Worker& worker, std::uint32_t kept) noexcept;
     void run_turns(Worker& worker) override;
     void went_idle() noexcept override;
-    bool awaits_threads() const noexcept override { return pending_.load() != 0; }
     bool no_cell_is_busy() noexcept;
     // False if nobody waited.
     bool wake_run_waiters() noexcept;

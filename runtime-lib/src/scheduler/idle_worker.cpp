@@ -85,7 +85,7 @@ Runnable* Scheduler::find_work(Worker& worker)
 // The last worker to run out of work: another thread may be about to answer.
 void Scheduler::poll_shared(Worker& worker) noexcept
 {
-    if (!awaits_threads() || !worker.is_empty() || is_polled_.exchange(true)) {
+    if (pending() == 0 || !worker.is_empty() || is_polled_.exchange(true)) {
         return;
     }
     polling_.until([this] { return has_shared(); });
@@ -117,7 +117,7 @@ Runnable* Scheduler::watch(Worker& worker, Watch& state)
     Runnable* found = rests ? nullptr : pop_shared();
     if (found == nullptr && !stopping_.load(std::memory_order_seq_cst)) {
         if (state.watching || rests) {
-            work_.sleep_for(epoch, state.nap);
+            work_.sleep_for(epoch, awaits_many() ? longest_nap : state.nap);
         } else {
             work_.sleep(epoch);
             state.nap = shortest_nap;

@@ -117,9 +117,17 @@ void Scheduler::push_shared(Runnable& runnable) noexcept
         shared_last_ = &runnable;
         shared_count_.fetch_add(1, std::memory_order_seq_cst);
     }
-    if (sleepers_.load(std::memory_order_seq_cst) > 0 && !is_polled_) {
+    if (sleepers_.load(std::memory_order_seq_cst) > 0 && !is_polled_ && !spares_processor()) {
         work_.wake_one();
     }
+}
+
+// Another worker would take it from the thread that all wait for. If the busy one does not get to
+// the shared queue, the watcher does.
+bool Scheduler::spares_processor() const noexcept
+{
+    return active_.load(std::memory_order_seq_cst) > 0 &&
+           watched_.load(std::memory_order_seq_cst) && awaits_many();
 }
 
 Runnable* Scheduler::pop_shared() noexcept

@@ -59,6 +59,8 @@ public:
     }
     // A worker has more than one thing to run: somebody should look whether it needs help.
     void call_watcher() noexcept;
+    // So much is pending that the thread which does it needs a processor of its own.
+    bool awaits_many() const noexcept { return pending() >= 32; }
 
     // -- the threads Stops and joins them; nothing runs afterwards, but for turns that do not end.
     void stop_threads();
@@ -120,8 +122,8 @@ protected:
     virtual void run_turns(Worker& worker) = 0;
     // No worker has anything to do. On the thread of the one that had.
     virtual void went_idle() noexcept = 0;
-    // Something is under way elsewhere that will make work, such as a commit.
-    virtual bool awaits_threads() const noexcept = 0;
+    // How much is under way elsewhere that will make work, such as commits.
+    virtual std::int64_t pending() const noexcept = 0;
 
     bool has_work() const noexcept
     {
@@ -135,6 +137,7 @@ private:
     void run_worker(Worker& worker);
     void end_worker(Worker& worker) noexcept;
     Runnable* find_work(Worker& worker);
+    bool spares_processor() const noexcept;
     void poll_shared(Worker& worker) noexcept;
     Runnable* watch(Worker& worker, struct Watch& state);
     Runnable* steal_on_trial(Worker& worker, struct Watch& state, StealTrial::Sample now) noexcept;

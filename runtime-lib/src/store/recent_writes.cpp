@@ -43,16 +43,18 @@ RecentWrites::Row& RecentWrites::touch(StoreKey const& key, std::size_t bytes)
         age();
     }
     bytes_ += bytes + sizeof(StoreWrite) + key.key.size();
-    if (auto known = old_.extract(key)) {
+    if (auto const known = old_.find(key); known != old_.end()) {
+        Row& row = young_[key] = std::move(known->second);
+        old_.erase(known);
         std::size_t size = 0;
-        for (StoreWrite const& write : known.mapped().writes) {
+        for (StoreWrite const& write : row.writes) {
             size += write.bytes.size() + sizeof(StoreWrite);
         }
-        if (auto& writes = known.mapped().writes; size > largest_write) {
+        if (auto& writes = row.writes; size > largest_write) {
             writes.erase(writes.begin(), writes.begin() + (std::ssize(writes) + 1) / 2);
         }
         bytes_ += std::min(size, largest_write);
-        return young_.insert(std::move(known)).position->second;
+        return row;
     }
     return young_[key];
 }
@@ -85,7 +87,7 @@ void RecentWrites::found(StoreKey const& key, StoreRow const& row)
 
 void RecentWrites::let_go(StoreKey const& key)
 {
-    for (Rows* const rows : {&young_, &old_}) {
+    for (Generation* const rows : {&young_, &old_}) {
         if (auto const known = rows->find(key); known != rows->end()) {
             known->second.owner = 0;
         }
@@ -100,7 +102,7 @@ void RecentWrites::age()
 
 RecentWrites::Rows RecentWrites::all() const
 {
-    Rows rows = young_;
+    Rows rows(young_.begin(), young_.end());
     rows.insert(old_.begin(), old_.end());
     return rows;
 }

@@ -5,7 +5,9 @@
 #include <map>
 #include <optional>
 
-#include <janus/store.hpp>
+#include <boost/unordered/unordered_flat_map.hpp>
+
+#include "store/key_hash.hpp"
 
 namespace janus::detail {
 
@@ -32,10 +34,12 @@ public:
     Rows all() const;
 
 private:
+    using Generation = boost::unordered_flat_map<StoreKey, Row, StoreKeyHash>;
+
     Row& touch(StoreKey const& key, std::size_t bytes);
 
-    Rows young_;
-    Rows old_;
+    Generation young_;
+    Generation old_;
     std::size_t bytes_ = 0; // of the young, or more
 };
 

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "store/key_hash.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -128,8 +130,7 @@ bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, b
 
 std::int64_t& GrainRows::cached_row_id(StoreKey const& key)
 {
-    std::hash<std::string> const hash;
-    return row_ids_[(hash(key.type) + hash(key.key)) % cached_row_ids];
+    return row_ids_[StoreKeyHash()(key) % cached_row_ids];
 }
 
 bool GrainRows::write_plainly(StoreWrite const& write)
