@@ -1,5 +1,7 @@
 // The start of a grain's incarnation: from its row to its state.
 
+#include <algorithm>
+
 #include <janus/codec.hpp>
 #include <janus/detail/codec/old_state.hpp>
 #include <janus/detail/grain/grain_activation.hpp>
@@ -148,7 +150,10 @@ void GrainActivation::release_claims()
         host_.release(row_of(*this));
     }
     for (std::string_view const older : type_.older_names) {
-        host_.release({std::string(older), key_});
+        // A grain that still has that name may have its host here.
+        if (!route_ || std::ranges::count(program_grain_types(), older, &GrainType::name) == 0) {
+            host_.release({std::string(older), key_});
+        }
     }
 }
 
