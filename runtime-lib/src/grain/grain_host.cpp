@@ -336,7 +336,7 @@ void wake_grain_up(Address grain)
 void put_grain_to_sleep(Address grain)
 {
     if (grain.is_grain() && grain.cell->runtime->nodes != nullptr) {
-        return post_call(grain, take_note(GrainNote{GrainNote::sleep}));
+        return post_call(grain, take_note(GrainNote{GrainNote::deactivate}));
     }
     post_call(grain, go_to_sleep(DeactivationReason::requested));
 }

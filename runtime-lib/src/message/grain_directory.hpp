@@ -27,8 +27,8 @@ struct GrainNote {
         recall,
         ended, // for `reason`
         // What programs tell a grain.
-        wake,
-        sleep,
+        activate,
+        deactivate,
         stop,
         kill,
         move, // to `node`

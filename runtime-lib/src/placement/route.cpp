@@ -347,7 +347,7 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
         }
     }
     if (is_wanted) {
-        context_.tell(ticket, {GrainNote::wake});
+        context_.tell(ticket, {GrainNote::activate});
     }
     bool moves = false;
     // During its barrier they wait here, where this ticket would pass for their outcome.

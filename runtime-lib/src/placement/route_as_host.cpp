@@ -61,9 +61,9 @@ void Route::serve()
 void Route::obey(GrainNote const& order)
 {
     switch (order.kind) {
-    case GrainNote::wake:
+    case GrainNote::activate:
         return grain().request_activation();
-    case GrainNote::sleep:
+    case GrainNote::deactivate:
         return grain().request_sleep(DeactivationReason::requested);
     case GrainNote::stop:
         return request_stop(address_of(context_.cell), {});
@@ -170,7 +170,7 @@ void Route::hand_over()
     std::ranges::move(context_.cell.extras->timers.suspend_all_but({}),
                       std::back_inserter(timers_));
     if (move_->was_awake || !timers_.empty()) {
-        orders_.push_back({GrainNote::wake});
+        orders_.push_back({GrainNote::activate});
     }
     lookup_.emplace(context_,
                     StoreClaim{context_.key(), context_.self, move_->epoch, move_->target});
