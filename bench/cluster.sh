@@ -7,6 +7,7 @@ set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 source "$here/workloads.sh"
+source "$here/bare_postgresql.sh"
 source "$here/../tests/harness/nodes.sh"
 read_comparison --with-json "$@"
 bin="${builds[now]}/bin" work="$(mktemp -d -p /var/tmp)"
@@ -51,14 +52,7 @@ cold_start() {
     kill_nodes
 }
 
-# In pipelines of 100, from a table as large as that of the grains.
-postgresql_reads() {
-    {
-        printf '%s\n' '\set first random(0, 199)' '\startpipeline'
-        seq -f "SELECT * FROM rows WHERE type = 'a' AND key = :first + %g;" 1 200 20000
-        printf '%s\n' '\endpipeline'
-    } | pgbench -n -M prepared -T 1 -f - "$JANUS_STORE" | awk '/^tps/ { print 1e4 / $3 }'
-}
+postgresql_reads() { pipelined "$JANUS_STORE" "SELECT * FROM rows" 100 200 20000; }
 
 row() { # TITLE OURS [THEIRS]
     local round figures
@@ -94,7 +88,6 @@ row "PostgreSQL: move, beside a round trip and a commit" "janus move" "janus wri
 rounds=$failovers row "PostgreSQL: writes again after kill -9" "failover KILL"
 rounds=$failovers row "PostgreSQL: writes again after a silent node" "failover STOP"
 alone fill 100000
-postgresql sql "CREATE TABLE rows AS SELECT 'a' AS type, key, 0 AS etag, repeat('x', 32) AS bytes
-    FROM generate_series(1, 100000) key; ALTER TABLE rows ADD PRIMARY KEY (type, key)"
+make_rows "$JANUS_STORE" 100000
 row "PostgreSQL: wake a stored grain, beside its read" "janus wake" postgresql_reads
 row "PostgreSQL: likewise once the row names its node" "janus wake-again" postgresql_reads

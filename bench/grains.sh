@@ -6,6 +6,7 @@ set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 source "$here/workloads.sh"
+source "$here/bare_postgresql.sh"
 read_comparison --with-json "$@"
 
 disk="$(mktemp -d -p /var/tmp)" server="$(mktemp -d -p /var/tmp)" ram="$(mktemp -d -p /dev/shm)"
@@ -47,14 +48,9 @@ first_answer() {
 }
 
 write_postgresql() {
-    local url="postgresql:///postgres?user=janus&host=$server" batch=$((($3 + 1) / 2))
     [[ "$1" != now ]] || now/grains --store "$url" write "$3"
-    [[ "$1" == engine ]] || return 0
-    {
-        printf '%s\n' "\\set first random(0, $((1000 - batch)))" '\startpipeline'
-        seq -f "UPDATE rows SET etag = etag + 1 WHERE type = 'a' AND key = :first + %g;" "$batch"
-        printf '%s\n' '\endpipeline'
-    } | pgbench -n -M prepared -T 1 -f - "$url" | awk "/^tps/ { print 1e6 / \$3 / $batch }"
+    [[ "$1" != engine ]] ||
+        pipelined "$url" "UPDATE rows SET etag = etag + 1" $((($3 + 1) / 2)) 1 1000
 }
 
 serve() {
@@ -110,7 +106,7 @@ rounds=1 row "bytes for each grain asleep" asleep "$ram" 200000
 rounds=1 row "disk: first answer, 10 million stored" first_answer "$disk" 10000000
 row "disk: wake a grain of 100 MB" wake "$disk" 100000
 postgresql start || exit 0
-postgresql sql "CREATE TABLE rows AS SELECT 'a' AS type, key, 0 AS etag, repeat('x', 32) AS bytes
-    FROM generate_series(1, 1000) key; ALTER TABLE rows ADD PRIMARY KEY (type, key)"
+url="postgresql:///postgres?user=janus&host=$server"
+make_rows "$url" 1000
 row "PostgreSQL: a lone write" write_postgresql "$disk" 1
 row "PostgreSQL: 200 callers, 1,000 grains" write_postgresql "$disk" 200
