@@ -44,8 +44,9 @@ public:
         }
         start();
         // Without a session this process counts as dead, so an idle one must notice the loss too.
+        // It only reads, which may be all that a tool is allowed.
         heartbeat_.emplace([this] {
-            release({});
+            read({}, [](LoadResult const&) {});
             return std::int64_t{1'000'000};
         });
     }
