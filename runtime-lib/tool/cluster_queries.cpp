@@ -7,6 +7,7 @@
 #include <fmt/core.h>
 
 #include "cluster_view.hpp"
+#include "seams/real_world.hpp"
 
 namespace janus::tool {
 
@@ -50,9 +51,27 @@ std::string time_text(std::int64_t milliseconds)
             std::strftime(text.data(), text.size(), "%FT%TZ", ::gmtime_r(&time, &parts))};
 }
 
+// Those whose last attempt has failed, and who should be about to make another.
+std::set<std::string> kept_out(detail::Roster const& roster)
+{
+    std::int64_t const lately = detail::RealClock().wall_nanoseconds() / 1'000'000 - 30'000;
+    std::set<std::string> names;
+    for (detail::Member const& member : roster.members) {
+        if (member.has_failed_to_join() && member.ended_at > lately) {
+            names.insert(member.name.to_std());
+        } else if (member.status != detail::Member::joining) {
+            names.erase(member.name.to_std());
+        }
+    }
+    return names;
+}
+
 std::vector<std::string> problems_of(ClusterView const& view)
 {
     std::vector<std::string> found;
+    for (std::string const& name : kept_out(view.roster)) {
+        found.push_back("node '" + name + "' could not join. Check its --tls and --advertise");
+    }
     for (detail::Member const& member : view.living) {
         std::string const node = "node '" + member.name.to_std() + "' ";
         if (view.is_silent(member.id)) {
@@ -63,9 +82,10 @@ std::vector<std::string> problems_of(ClusterView const& view)
         for (detail::NodeId const id : view.report(member.id).unreachable) {
             if (detail::Member const* const other = view.roster.find(id);
                 other && other->is_live()) {
-                found.push_back(node + "has no promise from '" + other->name.to_std() + "' at " +
-                                other->address.to_std() +
-                                ". Check the network between them, both ways");
+                found.push_back(
+                    node + "has no promise from '" + other->name.to_std() + "' at " +
+                    other->address.to_std() +
+                    ". Check the network between them both ways, --tls and --advertise");
             }
         }
     }
@@ -136,8 +156,12 @@ int show_host(Command const& command)
     if (view.roster.is_live(row.owner)) {
         node = view.roster.find(row.owner)->name.to_std();
     }
+    std::string const nowhere =
+        row.owner != 0 && view.roster.find(row.owner) == nullptr
+            ? "on no node; its next message chooses one, unless a process without --cluster has it"
+            : "nowhere; its next message chooses a node";
     std::cout << (command.as_json  ? text_of(json::object{{"node", node}})
-                  : node.is_null() ? "nowhere; its next message chooses a node"
+                  : node.is_null() ? nowhere
                                    : string_of(node))
               << '\n';
     return 0;

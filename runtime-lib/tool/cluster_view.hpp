@@ -44,6 +44,9 @@ struct ClusterView {
     }
     void check_type(std::string const& type) const
     {
+        if (living.empty()) {
+            throw Problem("no node runs");
+        }
         std::set<std::string> known;
         for (detail::Member const& member : living) {
             for (auto const& [name, revision] : member.types) {

@@ -5,6 +5,8 @@ source "$(dirname "$0")/setting.sh"
 refused "needs --cluster" env -u JANUS_CLUSTER shop --serve
 refused "cannot share the store 'memory'" shop --store memory
 refused "cannot share the store" shop --store :memory:
+refused "Write postgresql://" shop --store "host=db dbname=shop"
+refused "Write postgresql://" shop --store mysql://db/shop
 refused "is no address" shop --listen 7470
 refused "could act as a node" shop --listen 0.0.0.0:0
 refused "contradicts --tls" shop --tls x --insecure
@@ -21,6 +23,7 @@ export JANUS_TLS=tls
 join_node a shop --serve
 address=$(sed -n 's/.* is up at //p' a.log)
 refused "cannot listen on '$address'" shop --listen "$address"
+has_said said "for --listen" || give_up "the option is not named"
 refused "it has a node 'a'" shop --node a
 refused "--store-patience 120000ms" shop --store-patience 1m
 refused "is used by the cluster 'shop'" shop --cluster other --tls other
@@ -34,24 +37,42 @@ await has_said a "the certificate does not name"
 start_node b shop --serve --tls foreign
 await has_said b "a connection is refused: TLS"
 ! has_said b "this node 'b' is up" || give_up "a foreign certificate was accepted"
+has_said b "node 'a' is listed at" || give_up "a node is called up before it has answered"
+await prints "node 'b' could not join" janusc cluster doctor
 # With these files it gets in, without another start.
 cp tls/* foreign
 await has_said b "this node 'b' is up"
+await prints "no problems found" janusc cluster doctor
 shop <<<"add ann apples" >said.log 2>&1
 env -u JANUS_CLUSTER -u JANUS_TLS shop <<<"show" >said.log
 has_said said ActiveElsewhere || give_up "a program without --cluster took a grain of the cluster"
+# The other way round.
+mkfifo orders
+start_node stray sh -c 'unset JANUS_CLUSTER JANUS_TLS JANUS_NODE; exec shop <>orders >&2'
+echo "add bob figs" >orders
+await has_said stray "bob has figs"
+expect "without --cluster" janusc cluster where main.Cart bob
+shop <<<"add bob nuts" >said.log 2>&1
+has_said said "process ${process[stray]} uses the store without --cluster" || give_up "no reason"
 kill_nodes
+expect "was that of the cluster 'shop'" shop --cluster other --tls other
+refused "no node runs" janusc cluster where main.Cart bob
 
 server start
 export JANUS_STORE="postgresql:///postgres?user=janus&host=$work" JANUS_LISTEN=127.0.0.1:0
 join_node a shop --serve
 server sql "CREATE USER guest; GRANT ALL ON janus_grains, janus_changes, janus_format TO guest"
 refused "read and write those named janus_*" shop --store "${JANUS_STORE/user=janus/user=guest}"
+server sql "CREATE USER reader; GRANT SELECT ON ALL TABLES IN SCHEMA public TO reader"
+shop <<<"add ann apples" >said.log 2>&1
+expect janus_dump janusc state dump --store "${JANUS_STORE/user=janus/user=reader}"
 server sql "UPDATE janus_members SET version = 0"
 await has_said a "the store has lost its last writes"
 expect "b>" shop --node b
 # A whole cluster that was killed leaves no proof there.
 end_node a KILL
 await prints "node 'a' does not beat" janusc cluster doctor
+start_node a shop --serve
+await has_said a "still runs, for up to 120 s. .* evict a"
 janusc cluster evict a
-expect "b>" shop --node b
+await has_said a "this node 'a' is up"

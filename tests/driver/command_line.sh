@@ -78,4 +78,7 @@ expect_code 1 'error[W0006]'
 run check --strict-receive partial.jan
 expect_code 1 'error[W0006]'
 
+run run partial.jan --cluster shop
+expect_code 2 'Options of the program stand behind --'
+
 finish

@@ -402,8 +402,11 @@ std::variant<CommandLine, Finished> parse_command_line(std::vector<std::string> 
     } catch (CLI::CallForHelp const&) {
         return Finished{0, app.help(), ""};
     } catch (CLI::ParseError const& error) {
+        std::string text = error.what();
+        if (command == "run" && dynamic_cast<CLI::ExtrasError const*>(&error) != nullptr)
+            text += "\nOptions of the program stand behind --.";
         bool const known = is_command(app, command);
-        return wrong_use(error.what(), known ? command : "");
+        return wrong_use(text, known ? command : "");
     }
     if (auto const problem = apply(words, line))
         return wrong_use(*problem, command);

@@ -92,6 +92,11 @@ void Membership::apply_to_join(Roster& next)
             break;
         }
     }
+    if (!next.settings.name.is_empty() && next.settings.name.view() != peers_.cluster()) {
+        say(LogLevel::warning,
+            fmt::format("this store was that of the cluster '{}'; now it is '{}'",
+                        next.settings.name.view(), peers_.cluster()));
+    }
     next.settings.name = String(peers_.cluster());
     next.settings.patience = settings_.patience;
     next.members.push_back(std::move(self));
@@ -126,7 +131,9 @@ bool Membership::fits_in(Roster const& roster)
             listener_.cannot_join(why);
         } else if (fits) {
             say(LogLevel::info,
-                "waiting to see whether node '" + member.name.to_std() + "' still runs");
+                fmt::format("waiting to see whether node '{0}' still runs, for up to {1} s. If it "
+                            "is gone for sure: janusc cluster evict {0}",
+                            member.name.view(), roster.settings.patience / 1'000));
         }
         fits = false;
     }

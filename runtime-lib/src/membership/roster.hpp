@@ -33,6 +33,8 @@ struct Member {
     std::int64_t ended_at = 0;
 
     bool is_live() const noexcept { return status <= active; }
+    // It has withdrawn for lack of contact with the members, and will try again.
+    bool has_failed_to_join() const { return reason == "unconfirmed"; }
     // With `draining` for an active one that is.
     std::string_view status_text() const;
     // Of that type; 0 if it cannot host it.

@@ -2,6 +2,7 @@
 // NodeDirectory: which node a reference leads to, where there are several. Any thread.
 
 #include <cstdint>
+#include <string>
 
 #include <janus/detail/message/address.hpp>
 
@@ -12,6 +13,8 @@ using NodeId = std::uint64_t;
 class NodeDirectory {
 public:
     virtual NodeId home_of(Address actor) noexcept = 0;
+    // For the log: `node 'a'`.
+    virtual std::string describe(NodeId node) = 0;
     // For a message to an actor elsewhere. `is_strict`: it would be refused, not make its sender
     // wait.
     virtual bool has_room(Address actor, bool is_strict) noexcept = 0;

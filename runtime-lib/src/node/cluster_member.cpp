@@ -154,6 +154,13 @@ String ClusterMember::name()
     return name_;
 }
 
+std::string ClusterMember::describe(NodeId node)
+{
+    auto const roster = placement_.roster();
+    Member const* const member = roster->find(node);
+    return member != nullptr ? "node '" + member->name.to_std() + "'" : "a node";
+}
+
 bool ClusterMember::has_room(Address actor, bool is_strict) noexcept
 {
     return static_cast<Peer*>(actor.cell->body)->has_room(actor, is_strict);
@@ -203,7 +210,7 @@ void ClusterMember::roster_changed(Roster const& roster, NodeId self)
     for (Member const& member : roster.members) {
         Member const* const known = before->find(member.id);
         if (known != nullptr ? known->status_text() != member.status_text() : member.is_live()) {
-            announce(member);
+            announce(member, known == nullptr);
             tell_watchers_of(member, before->is_active(member.id));
         }
     }
@@ -218,7 +225,8 @@ void ClusterMember::roster_changed(Roster const& roster, NodeId self)
     }
 }
 
-void ClusterMember::announce(Member const& member)
+// A member that was there before this node may have died long ago.
+void ClusterMember::announce(Member const& member, bool is_first_sight)
 {
     std::string const who = fmt::format(
         "cluster: {} '{}'", member.id == peers_.self() ? "this node" : "node", member.name.view());
@@ -229,11 +237,12 @@ void ClusterMember::announce(Member const& member)
         runtime_.log().write(LogLevel::warning,
                              who + " is declared dead by " + member.reason.to_std());
     } else if (member.status == Member::left) {
-        runtime_.log().write(usual, who + " has left");
+        runtime_.log().write(usual,
+                             who + (member.has_failed_to_join() ? " could not join" : " has left"));
     } else if (member.status == Member::active) {
-        runtime_.log().write(
-            usual,
-            who + (member.is_draining ? " is draining" : " is up at " + member.address.to_std()));
+        std::string const there =
+            (is_first_sight ? " is listed at " : " is up at ") + member.address.to_std();
+        runtime_.log().write(usual, who + (member.is_draining ? " is draining" : there));
     }
 }
 

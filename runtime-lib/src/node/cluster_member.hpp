@@ -40,6 +40,7 @@ public:
     Placement& placement() noexcept { return placement_; }
 
     NodeId home_of(Address actor) noexcept override { return peers_.home_of(actor); }
+    std::string describe(NodeId node) override;
     bool has_room(Address actor, bool is_strict) noexcept override;
     void request_abandoned(Cell& peer) noexcept override;
 
@@ -50,7 +51,7 @@ private:
     void cannot_join(std::string const& why) override;
 
     Member describe_self();
-    void announce(Member const& member);
+    void announce(Member const& member, bool is_first_sight);
     void tell_watchers_of(Member const& member, bool was_active);
 
     Options const& options_;

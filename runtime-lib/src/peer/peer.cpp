@@ -119,9 +119,14 @@ Peer::Open Peer::open() const noexcept
             watching_.size(), watched_.size(), links_.size()};
 }
 
+std::string Peer::described() const
+{
+    return peers_.runtime().nodes->describe(node_);
+}
+
 void Peer::reject(Rejected what, std::string const& sent)
 {
-    peers_.rejections().add(what, "node " + std::to_string(node_) + " sends " + sent);
+    peers_.rejections().add(what, described() + " sends " + sent);
 }
 
 // -- the connection
@@ -206,7 +211,7 @@ void Peer::take_types(TypesFrame const& frame)
             std::find_if(frame.types.begin(), frame.types.end(), [&](auto const& type) {
                 return std::get<0>(type).view() == ours.name && std::get<1>(type) == ours.revision;
             });
-        std::string const node = "node " + std::to_string(node_);
+        std::string const node = described();
         std::string const type = message_type_text(ours.name, ours.revision);
         if (theirs == frame.types.end()) {
             cell().runtime->log().write(LogLevel::warning,
@@ -336,9 +341,8 @@ bool Peer::take_hello(Frame const& frame)
     }
     if (greeting_ == nullptr || hello.is_none() || hello->node != node_ ||
         hello->cluster.view() != peers_.cluster() || !begin_session(std::move(greeting_), *hello)) {
-        peers_.rejections().add(Rejected::stranger, "node " + std::to_string(node_) +
-                                                        " is not the one that answers at '" +
-                                                        address_ + "'");
+        peers_.rejections().add(Rejected::stranger,
+                                described() + " is not the one that answers at '" + address_ + "'");
         disconnect();
         return false;
     }

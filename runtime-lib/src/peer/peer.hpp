@@ -99,6 +99,7 @@ private:
     void take_piece(std::string_view piece);
     bool take_hello(Frame const& frame);
     bool begin_session(std::unique_ptr<Stream> stream, Hello const& hello);
+    std::string described() const;
     void reject(Rejected what, std::string const& sent);
     void take_types(TypesFrame const& frame);
     void take_answer(AnswerFrame const& frame);

@@ -252,6 +252,12 @@ bool Route::look_up()
                                  " requires. Start one with --offers");
         refuse(AskError{AskError::NoCapableNode{}});
     } else if (result.status == StoreStatus::elsewhere) {
+        if (result.owner_process != 0) {
+            context_.placement.host.report_once(
+                LogLevel::error,
+                "cluster: process " + std::to_string(result.owner_process) +
+                    " uses the store without --cluster. Calls to its grains fail until it ends");
+        }
         refuse(AskError{AskError::ActiveElsewhere{result.owner_process}});
     } else {
         store_failed(result);
