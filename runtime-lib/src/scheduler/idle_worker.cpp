@@ -117,7 +117,7 @@ Runnable* Scheduler::watch(Worker& worker, Watch& state)
     Runnable* found = rests ? nullptr : pop_shared();
     if (found == nullptr && !stopping_.load(std::memory_order_seq_cst)) {
         if (state.watching || rests) {
-            work_.sleep_for(epoch, awaits_many() ? longest_nap : state.nap);
+            work_.sleep_for(epoch, spares_processor() ? longest_nap : state.nap);
         } else {
             work_.sleep(epoch);
             state.nap = shortest_nap;

@@ -122,11 +122,11 @@ void Scheduler::push_shared(Runnable& runnable) noexcept
     }
 }
 
-// Another worker would take it from the thread that all wait for. If the busy one does not get to
-// the shared queue, the watcher does.
+// The last idle worker would take it from the thread that all wait for. If the busy ones do not get
+// to the shared queue, the watcher does.
 bool Scheduler::spares_processor() const noexcept
 {
-    return active_.load(std::memory_order_seq_cst) > 0 &&
+    return active_.load(std::memory_order_seq_cst) + 1 >= workers_.size() &&
            watched_.load(std::memory_order_seq_cst) && awaits_many();
 }
 
