@@ -74,5 +74,9 @@ end_node a KILL
 await prints "node 'a' does not beat" janusc cluster doctor
 start_node a shop --serve
 await has_said a "still runs, for up to 120 s. .* evict a"
+# It listens to signals before it joins; else one just after that would end it without a drain.
+kill "${process[a]}"
+await has_said a "told to end before it had joined"
+start_node a shop --serve
 janusc cluster evict a
 await has_said a "this node 'a' is up"

@@ -54,6 +54,8 @@ struct Options {
     // Count what each actor does; `ActorSystem::tree` shows it.
     bool observe = false;
     ClusterOptions cluster;
+    // `ActorSystem::end_on_signals` from before it joins: a member must not end without a drain.
+    bool ends_on_signals = false;
     // The words after the options: `janus::args()`.
     List<String> arguments;
 

@@ -103,6 +103,9 @@ void ClusterMember::wait_until_joined()
 {
     while (!runtime_.block_until([this] { return lease_.is_held(); },
                                  runtime_.elapsed_milliseconds() + 2)) {
+        if (is_ending_ && !placement_.roster()->is_active(lease_.holder())) {
+            throw ClusterError("told to end before it had joined the cluster");
+        }
         LockGuard const guard(lock_);
         if (!refusal_.empty()) {
             throw ClusterError("cannot join the cluster '" + peers_.cluster() + "': " + refusal_);

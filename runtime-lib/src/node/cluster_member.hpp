@@ -19,7 +19,7 @@ public:
 
     // Listens and applies to join. Throws ClusterError and StoreError.
     void start();
-    // Blocks until it serves. Throws ClusterError if it does not fit in.
+    // Blocks until it serves. Throws ClusterError if it does not fit in, or is told to end first.
     void wait_until_joined();
 
     // It is not ready any more; after --drain-delay the program is told to end.

@@ -97,6 +97,9 @@ ClusterMember& Node::join(Clock& clock)
     cluster_ = std::make_unique<ClusterMember>(options_, net_, clock, *grains_);
     runtime_->nodes = cluster_.get();
     grains_->routes = &cluster_->placement();
+    if (options_.ends_on_signals) {
+        end_on_signals();
+    }
     cluster_->start();
     return *cluster_;
 }
@@ -161,6 +164,9 @@ void Node::stop()
 
 void Node::end_on_signals()
 {
+    if (interrupts_ != nullptr) {
+        return;
+    }
     report_exhausted_stacks(&describe_actor, &describe_message);
     interrupts_ = std::make_unique<Interrupts>(
         [this] { cluster_ ? cluster_->request_end() : runtime_->request_end(); },

@@ -80,7 +80,7 @@ int run_main(int argc, char const* const* argv, std::string_view name,
     // Many programs begin in a module called `main`; the file they run as tells them apart.
     bool const named = !name.empty() && name != "main";
     SimSettings simulation;
-    Options const options =
+    Options options =
         read_command_line(argc, argv, named ? std::string(name) : program_name(argc, argv),
                           [&](CLI::App& app) { describe_simulation(app, simulation); });
     log::set_level(options.log_level);
@@ -88,6 +88,7 @@ int run_main(int argc, char const* const* argv, std::string_view name,
         return simulate(simulation, options, {main_job(run)});
     }
     skip_sqlite_statistics();
+    options.ends_on_signals = true;
     std::int64_t code = 0;
     try {
         ActorSystem system(options);
