@@ -80,3 +80,4 @@ await has_said a "told to end before it had joined"
 start_node a shop --serve
 janusc cluster evict a
 await has_said a "this node 'a' is up"
+expect "b>" shop --node b

@@ -99,6 +99,8 @@ ActorSystem::ActorSystem(Options options, Seams seams)
     // A simulation starts all its nodes before it waits for any.
     if (!node_->options().cluster.name.empty() && seams.executor == nullptr) {
         node_->join(runtime().clock()).wait_until_joined();
+    } else if (node_->options().ends_on_signals) {
+        end_on_signals();
     }
 }
 

@@ -206,12 +206,12 @@ void Peer::take_types(TypesFrame const& frame)
     if (std::exchange(has_compared_types_, true)) {
         return;
     }
+    std::string const node = described();
     for (MessageTypeEntry const& ours : message_type_list()) {
         auto const theirs =
             std::find_if(frame.types.begin(), frame.types.end(), [&](auto const& type) {
                 return std::get<0>(type).view() == ours.name && std::get<1>(type) == ours.revision;
             });
-        std::string const node = described();
         std::string const type = message_type_text(ours.name, ours.revision);
         if (theirs == frame.types.end()) {
             cell().runtime->log().write(LogLevel::warning,
