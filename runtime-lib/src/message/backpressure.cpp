@@ -10,6 +10,15 @@
 
 namespace janus::detail {
 
+namespace {
+
+bool is_waited_for(Cell const& cell) noexcept
+{
+    return cell.backpressure.load(std::memory_order_seq_cst);
+}
+
+} // namespace
+
 bool has_capacity(Address address) noexcept
 {
     Cell const& cell = *address.cell;
@@ -24,27 +33,42 @@ bool has_capacity(Address address) noexcept
                                          cell.backlog.load(std::memory_order_relaxed));
 }
 
-bool may_pause(Cell const* sender, Address target) noexcept
+bool pauses_for(Cell const* sender, Address target) noexcept
 {
-    return sender != nullptr && sender != target.cell &&
-           !sender->backpressure.load(std::memory_order_relaxed);
+    if (sender == nullptr || sender == target.cell) {
+        return false;
+    }
+    if (!is_waited_for(*sender) || has_capacity(address_of(*sender))) {
+        return true;
+    }
+    Cell& full = *target.cell;
+    if ((full.inbox.load(std::memory_order_relaxed) & waiting) != 0 && !is_elsewhere(target) &&
+        !has_capacity(target) && sender->runtime->is_waiting_sender(*sender, full)) {
+        full.backpressure.store(true, std::memory_order_seq_cst);
+        wake(full);
+    }
+    return false;
 }
 
 bool capacity_or_wait(Cell& sender, Address target) noexcept
 {
-    if (!may_pause(&sender, target) || has_capacity(target)) {
+    if (has_capacity(target) || !pauses_for(&sender, target)) {
         return true;
     }
+    // Only now: let go earlier, they could fill its mailbox again before it waits, time after time.
+    if (is_waited_for(sender) && has_capacity(address_of(sender))) {
+        sender.runtime->release_waiting_senders(sender);
+    }
     sender.runtime->add_waiting_sender(*target.cell, sender);
-    // The target may have been emptied between the look and the registration; a wake-up that comes
-    // twice does no harm.
-    return has_capacity(target);
+    // Meanwhile the target may have made room, or have begun to wait for this one. A wake-up that
+    // comes twice does no harm.
+    return has_capacity(target) || is_waited_for(sender);
 }
 
 void pause_before_next_message(Address target) noexcept
 {
     Cell* const sender = this_thread().cell;
-    if (may_pause(sender, target)) {
+    if (pauses_for(sender, target)) {
         sender->runtime->life().pause_before_next_message(*sender, target);
     }
 }

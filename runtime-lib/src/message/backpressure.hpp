@@ -1,14 +1,17 @@
 #pragma once
-// Backpressure: how senders wait while a mailbox is full. A sender that itself has senders waiting,
-// or that sends to itself, never waits, so no cycle of waiting senders can close.
+// Backpressure: how senders wait while a mailbox is full. A sender never begins to wait while it
+// has senders waiting itself, so no cycle can close: if it has room it lets them go first, else it
+// works its mailbox off. Nor does one wait that sends to itself.
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/cell.hpp>
 
 namespace janus::detail {
 
-// Not for itself, nor while others wait for it: no cycle of pauses can close.
-bool may_pause(Cell const* sender, Address target) noexcept;
+// The sender has overfilled the target. True if it is to wait for room. If it must not because
+// the target waits for it, it counts as waiting all the same: both go on, or the target would lie
+// still and be flooded.
+bool pauses_for(Cell const* sender, Address target) noexcept;
 
 // The mailbox can take a message without going over its limit, or nobody is there any more.
 bool has_capacity(Address address) noexcept;

@@ -264,7 +264,7 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     bool const is_full = post_with_care(to, envelope, Limit::policy) == Delivery::overfull;
     Cell* const sender = this_thread().cell;
     bool const ends = ends_loop(sender, full);
-    if (is_full && may_pause(sender, to)) {
+    if (is_full && pauses_for(sender, to)) {
         full = to;
         return true;
     }

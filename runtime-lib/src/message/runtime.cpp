@@ -237,6 +237,14 @@ void Runtime::add_waiting_sender(Cell& target, Cell& sender)
     target.backpressure.store(true, std::memory_order_seq_cst);
 }
 
+bool Runtime::is_waiting_sender(Cell const& target, Cell const& sender) noexcept
+{
+    LockGuard guard(waiting_senders_lock_);
+    auto const waiting = waiting_senders_.find(&target);
+    return waiting != waiting_senders_.end() &&
+           std::ranges::find(waiting->second, &sender) != waiting->second.end();
+}
+
 void Runtime::release_waiting_senders(Cell& target) noexcept
 {
     std::vector<Cell*> released;

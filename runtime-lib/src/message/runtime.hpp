@@ -69,6 +69,7 @@ public:
 
     // -- senders that wait for room in a mailbox
     void add_waiting_sender(Cell& target, Cell& sender);
+    bool is_waiting_sender(Cell const& target, Cell const& sender) noexcept;
     void release_waiting_senders(Cell& target) noexcept;
 
     Random& random() noexcept { return *random_; }
@@ -163,7 +164,7 @@ private:
     Runnable* free_cells_ = nullptr; // beyond those that the workers keep for themselves
 
     Lock waiting_senders_lock_;
-    std::unordered_map<Cell*, std::vector<Cell*>> waiting_senders_; // by target
+    std::unordered_map<Cell const*, std::vector<Cell*>> waiting_senders_; // by target
 
     Lock idle_lock_;
     std::vector<Cell*> idle_waiters_;

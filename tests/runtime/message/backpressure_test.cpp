@@ -1,0 +1,152 @@
+// Who waits for whom while mailboxes are full.
+
+#include <catch2/catch.hpp>
+
+#include <algorithm>
+#include <numeric>
+#include <thread>
+
+#include "../sim/sample_cluster.hpp"
+#include "message/backpressure.hpp"
+#include "message/runtime.hpp"
+
+namespace backpressure_test {
+
+using Ref = janus::ActorRef<std::int64_t>;
+
+struct Part {
+    std::int64_t sends = 0;  // before it receives
+    std::int64_t passes = 0; // for each message
+    std::int64_t takes = 0;  // milliseconds, before each of either
+    Ref to{};
+    Part* next = nullptr; // of `to`
+
+    std::int64_t sent = 0;
+    std::int64_t waiting = 0;
+    std::int64_t most_waiting = 0;
+};
+
+// Plays its part from its first message on.
+struct Stage {
+    explicit Stage(Part* its_part = nullptr) : part(its_part) {}
+
+    janus::Behaviour run(janus::Mailbox<std::int64_t>& inbox)
+    {
+        co_await inbox.next();
+        for (std::int64_t i = 0; i < part->sends; ++i) {
+            janus::Task<> working = work(1);
+            co_await working;
+        }
+        for (;;) {
+            co_await inbox.next();
+            --part->waiting;
+            janus::Task<> working = work(part->passes);
+            co_await working;
+        }
+    }
+    janus::Task<> work(std::int64_t messages)
+    {
+        if (part->takes != 0) {
+            auto sleeping = janus::sleep(janus::milliseconds(part->takes));
+            co_await sleeping;
+        }
+        for (; messages > 0; --messages) {
+            ++part->sent;
+            part->next->most_waiting = std::max(part->next->most_waiting, ++part->next->waiting);
+            auto sending = part->to.send_when_room(1);
+            co_await sending;
+        }
+    }
+
+    Part* const part;
+};
+
+} // namespace backpressure_test
+
+template <> struct janus::actor_traits<backpressure_test::Stage> {
+    using message = std::int64_t;
+    static constexpr std::string_view name = "backpressure_test.Stage";
+    static constexpr janus::MailboxOptions mailbox{.capacity = 4};
+};
+
+namespace backpressure_test {
+
+using world_test::Cluster;
+
+// Each sends to the next one, the last to the first.
+void start_in_a_circle(Cluster& sim, std::span<Part> parts)
+{
+    std::vector<Ref> actors;
+    for (Part& part : parts) {
+        actors.push_back(sim.world.node(0).spawn<Stage>(&part));
+        actors.back().tell(0);
+    }
+    for (std::size_t i = 0; i < parts.size(); ++i) {
+        parts[i].to = actors[(i + 1) % parts.size()];
+        parts[i].next = &parts[(i + 1) % parts.size()];
+    }
+}
+
+TEST_CASE("who waits for the one that floods it goes on", "[mailbox]")
+{
+    // The second is in its loop all the time, so it makes no room.
+    std::array parts{Part{.sends = 6}, Part{.sends = 100, .takes = 1}};
+    Cluster sim(1, 1);
+    start_in_a_circle(sim, parts);
+    sim.pass(janus::milliseconds(90));
+    CHECK(parts[1].sent > 20);
+    CHECK(parts[0].sent == 6);
+    CHECK(parts[0].most_waiting <= 6);
+}
+
+TEST_CASE("a slow end holds up a whole pipeline", "[mailbox]")
+{
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+        std::array parts{Part{.sends = 1'000}, Part{.passes = 1}, Part{.passes = 1},
+                         Part{.passes = 1}, Part{.takes = 1}};
+        Cluster sim(seed, 1);
+        start_in_a_circle(sim, parts);
+        sim.pass(janus::seconds(3));
+        CAPTURE(seed);
+        CHECK(parts[3].sent == 1'000);
+        CHECK(std::ranges::max(parts, {}, &Part::most_waiting).most_waiting <= 8);
+    }
+}
+
+TEST_CASE("two that fill each other at the same moment do not both wait", "[mailbox][threads]")
+{
+    using namespace janus::detail;
+    static constexpr ActorKind kind{"full", MailboxLimits({.capacity = 1})};
+    constexpr int rounds = 5'000;
+    Cluster sim(1, 1);
+    Runtime& runtime = sim.world.node(0).runtime();
+    std::array<Cell, 2> cells;
+    for (Cell& cell : cells) {
+        cell.runtime = &runtime;
+        cell.kind = &kind;
+        cell.inbox = 0;
+        cell.backlog = 2 * one_message;
+        cell.phase = Phase::running;
+    }
+    std::atomic<int> arrived = 0;
+    std::array<std::vector<bool>, 2> waited;
+    auto const send = [&](std::size_t self) {
+        auto meet = [&, due = 0]() mutable {
+            for (++arrived, due += 2; arrived < due;) {
+                std::this_thread::yield();
+            }
+        };
+        for (int round = 0; round < rounds; ++round) {
+            meet();
+            waited[self].push_back(!capacity_or_wait(cells[self], address_of(cells[1 - self])));
+            meet();
+            runtime.release_waiting_senders(cells[self]);
+        }
+    };
+    std::thread other(send, 1);
+    send(0);
+    other.join();
+    CHECK(std::inner_product(waited[0].begin(), waited[0].end(), waited[1].begin(), 0) == 0);
+}
+
+} // namespace backpressure_test
