@@ -17,9 +17,10 @@ set_target_properties(janus_runtime PROPERTIES
 # What every message passes through is one unit, so that calls between these files cost nothing; g++
 # keeps them all the same in position independent code, unless told not to.
 janus_compile_together(janus_runtime ${sources})
-set(message_path actor/turn.cpp memory/memory_pool.cpp message/answer_slot.cpp
-  message/backpressure.cpp message/delivery.cpp message/receiving.cpp message/sending.cpp
-  message/task.cpp scheduler/current.cpp scheduler/idle_worker.cpp scheduler/worker.cpp)
+set(message_path actor/cancellation.cpp actor/interleaved.cpp actor/turn.cpp memory/memory_pool.cpp
+  message/answer_slot.cpp message/backpressure.cpp message/call_chain.cpp message/delivery.cpp
+  message/receiving.cpp message/sending.cpp message/task.cpp message/timer.cpp scheduler/current.cpp
+  scheduler/idle_worker.cpp scheduler/worker.cpp task/channel_queue.cpp task/selection.cpp)
 list(TRANSFORM message_path PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/src/")
 set_source_files_properties(${message_path} PROPERTIES UNITY_GROUP message_path)
 # The scripts of gdb travel in the library, with the types they read.

@@ -244,9 +244,10 @@ def janus_reply(value):
 
 
 def janus_channel(value):
-    state = value["state_"]["_M_ptr"]
+    state = value["state_"]["queue_"]
     if not state:
         return janus_not_made()
+    state = state.cast(state.dynamic_type)
     text = "Channel, closed" if state["closed_"] else "Channel"
     return JanusValue(text, janus_parts(janus_deque(state["buffer_"])).parts, "array")
 

@@ -50,6 +50,7 @@ actor Shop(stock: ActorRef[StockMsg]) implements ShopMsg do
     var prices: Deque[i64] := Deque.new()
     var last: Item? := null
     var none_yet: i64? := null
+    var news: Channel[i64] := Channel[i64].new(4)
 
     receive do
         | Deliver { item, size } => do
@@ -57,6 +58,7 @@ actor Shop(stock: ActorRef[StockMsg]) implements ShopMsg do
             sizes[item.name] = size
             names.insert(item.name)
             prices.push_back(item.price)
+            news.try_send(item.price)
             last = item
         end
         | Order { customer, wanted } => do
@@ -130,7 +132,7 @@ expect_lines 'stock = Stock <2>' 'shop = Shop <3>' \
     'items = {{name = "lamp", price = 12}, {name = "cup", price = 3}}' \
     'sizes = {["lamp"] = shop::Size::Large, ["cup"] = shop::Size::Small}' \
     'names = {"lamp", "cup"}, prices = {12, 3}' \
-    'last = {name = "cup", price = 3}, none_yet = null' \
+    'last = {name = "cup", price = 3}, none_yet = null, news = Channel = {12, 3}' \
     'return names.len()' 'Value returned is $2 = 2' \
     'println(customer, " wants ", count)' 'println(items[count].name)' '= 2' \
     'an answer of Shop <3>' 'a message' 'ShopMsg.Order' \

@@ -7,7 +7,6 @@
 #include <coroutine>
 #include <cstdint>
 #include <deque>
-#include <memory>
 #include <optional>
 #include <source_location>
 #include <utility>
@@ -61,8 +60,7 @@ protected:
     OneOperation() noexcept {}
     ~OneOperation() = default;
 
-    void begin(std::shared_ptr<ChannelQueue> const& channel, bool sends, void* slot,
-               std::source_location where);
+    void begin(ChannelShare const& channel, bool sends, void* slot, std::source_location where);
     // Before the value goes away.
     void withdraw() noexcept
     {
@@ -76,10 +74,9 @@ protected:
 private:
     // Most operations are done at once, and need none.
     struct Wait : Waiter {
-        Wait(std::shared_ptr<ChannelQueue> const& on, bool sends, void* slot,
-             std::source_location at);
+        Wait(ChannelShare const& on, bool sends, void* slot, std::source_location at);
 
-        std::shared_ptr<ChannelQueue> channel;
+        ChannelShare channel;
         ChannelOperation operation;
         Selection selection;
         std::source_location where;
@@ -96,7 +93,7 @@ private:
 
 template <class T> class [[nodiscard]] Receiving : public detail::OneOperation {
 public:
-    Receiving(std::shared_ptr<detail::ChannelQueue> const& channel, std::source_location where)
+    Receiving(detail::ChannelShare const& channel, std::source_location where)
     {
         begin(channel, false, &value_, where);
     }
@@ -115,8 +112,7 @@ private:
 
 template <class T> class [[nodiscard]] SendingInto : public detail::OneOperation {
 public:
-    SendingInto(std::shared_ptr<detail::ChannelQueue> const& channel, T value,
-                std::source_location where)
+    SendingInto(detail::ChannelShare const& channel, T value, std::source_location where)
         : value_(std::move(value))
     {
         begin(channel, true, &value_, where);
@@ -205,11 +201,9 @@ public:
     friend bool operator==(Channel const&, Channel const&) = default;
 
 private:
-    explicit Channel(std::int64_t capacity)
-        : state_(std::make_shared<detail::ChannelOf<T>>(capacity))
-    {}
+    explicit Channel(std::int64_t capacity) : state_(new detail::ChannelOf<T>(capacity)) {}
 
-    std::shared_ptr<detail::ChannelQueue> state_;
+    detail::ChannelShare state_;
 };
 
 } // namespace janus

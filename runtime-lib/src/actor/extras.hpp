@@ -32,14 +32,39 @@ class Activation;
 using DownHandler = std::function<Behaviour(Pid, ExitReason const&)>;
 
 struct Extras : Pooled {
+    // The behaviour while something else runs in its place: a hook between messages, or a message
+    // in the middle of one that waits.
+    struct Interrupted {
+        std::coroutine_handle<> root;
+        Waiter* waiter = nullptr;
+        std::coroutine_handle<> next;
+        std::uintptr_t request = 0;
+        std::uint8_t handled = 0;
+        bool by_message = false;
+        bool begun = false;     // the message has been taken
+        bool untouched = false; // a grain's, see GrainActivation
+    };
+
+    // What each turn and each wait looks at comes first, to share its cache lines.
     Activation* grain = nullptr; // the cell belongs to a grain
+    StrandRef strand;
+    // Tasks: the nurseries open here, and what this cell is a task of.
+    Scope* scopes = nullptr;
+    std::shared_ptr<Cancellable> task;
+    int shields = 0;                      // cleaning up: cancellation is not noticed
+    std::uint16_t rounds = 0;             // of a turn, in place of the kind's; 0: the kind's
+    bool ends_with_program = false;       // main: a signal to the program cancels it
+    std::unique_ptr<Patience> patience;   // null: unlimited
+    std::vector<Interrupted> interrupted; // the innermost last
+    // Requests of its own chain that came before it waited for their outcome.
+    std::vector<Envelope*> called_back;
+    Timer stop_limit; // for handling what is queued, then for on_stop
+
     Address supervisor;
     std::exception_ptr construction_failure;
 
     ExitReason exit_reason; // of the stop under way
     bool stop_requested = false;
-    Timer stop_limit;                   // for handling what is queued, then for on_stop
-    std::unique_ptr<Patience> patience; // null: unlimited
 
     // By the monitor's number, so in the order they were made.
     struct Watched {
@@ -61,22 +86,6 @@ struct Extras : Pooled {
     Notice noticing;     // being told
     Address full_target; // overfilled by the last message; wait for room before the next
 
-    // The behaviour while something else runs in its place: a hook between messages, or a message
-    // in the middle of one that waits; the innermost last.
-    struct Interrupted {
-        std::coroutine_handle<> root;
-        Waiter* waiter = nullptr;
-        std::coroutine_handle<> next;
-        std::uintptr_t request = 0;
-        std::uint8_t handled = 0;
-        bool by_message = false;
-        bool begun = false;     // the message has been taken
-        bool untouched = false; // a grain's, see GrainActivation
-    };
-    std::vector<Interrupted> interrupted;
-    // Requests of its own chain that came before it waited for their outcome.
-    std::vector<Envelope*> called_back;
-
     std::uint64_t incarnation = 0; // counts those that have ended
     bool awaits_token = false;     // a cancel token may call back into this one
     OwnTimers timers;
@@ -84,15 +93,8 @@ struct Extras : Pooled {
     std::unique_ptr<CrashRecord> crashes;
     std::int64_t crash_window = 30'000; // milliseconds
 
-    // Tasks: the nurseries open here, and what this cell is a task of.
-    Scope* scopes = nullptr;
     std::shared_ptr<Scope> loose_tasks; // spawned outside of any nursery
-    std::shared_ptr<Cancellable> task;
-    Address acts_for;               // a task speaks for the actor it was spawned by
-    bool ends_with_program = false; // main: a signal to the program cancels it
-    int shields = 0;                // cleaning up: cancellation is not noticed
-    std::uint16_t rounds = 0;       // of a turn, in place of the kind's; 0: the kind's
-    StrandRef strand;
+    Address acts_for;                   // a task speaks for the actor it was spawned by
 
     Extras() = default;
     Extras(Extras const&) = delete;

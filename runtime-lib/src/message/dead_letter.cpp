@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include <janus/detail/message/actor_traits.hpp>
 #include <janus/detail/message/body.hpp>
 #include <janus/detail/message/envelope.hpp>
 #include <janus/detail/message/message.hpp>

@@ -7,6 +7,7 @@
 #include <janus/values/panic.hpp>
 
 #include "scheduler/this_thread.hpp"
+#include "scheduler/worker.hpp"
 
 namespace janus {
 
@@ -67,6 +68,10 @@ void ChannelQueue::settle(ChannelOperation& operation) noexcept
 
 bool ChannelQueue::attempt_locked(bool sends, void* slot)
 {
+    // Or tasks that only pass values on would seem to compute, and be spread over the cores.
+    if (Worker* const worker = this_thread().worker) {
+        worker->count_messages(1);
+    }
     if (sends) {
         if (closed_) {
             return false;
@@ -144,14 +149,13 @@ std::int64_t ChannelQueue::length() const noexcept
     return buffered_;
 }
 
-OneOperation::Wait::Wait(std::shared_ptr<ChannelQueue> const& on, bool sends, void* slot,
-                         std::source_location at)
+OneOperation::Wait::Wait(ChannelShare const& on, bool sends, void* slot, std::source_location at)
     : Waiter{.ready = &is_ready, .cancellable = true, .waits_for = WaitsFor::others}, channel(on),
       operation(*on, sends, slot), where(at)
 {}
 
-[[gnu::flatten]] void OneOperation::begin(std::shared_ptr<ChannelQueue> const& channel, bool sends,
-                                          void* slot, std::source_location where)
+[[gnu::flatten]] void OneOperation::begin(ChannelShare const& channel, bool sends, void* slot,
+                                          std::source_location where)
 {
     Cell& cell = this_thread().cell != nullptr ? *this_thread().cell : current_cell();
     bool const goes_on = may_go_on(cell);

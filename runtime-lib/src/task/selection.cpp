@@ -62,9 +62,11 @@ std::size_t any_of_them(Cell& cell, std::size_t count) noexcept
     if (worker == nullptr) {
         return (cell.runtime->random().next() >> 32) * count >> 32;
     }
-    // The node's numbers would cost an atomic step. Knuth's MMIX generator.
+    // Steps of the golden ratio (a Weyl sequence): every n-th of them is spread evenly too, so no
+    // select that shares the worker is short-changed. Unlike random ones the processor foresees
+    // them.
     std::uint64_t& dice = worker->dice;
-    dice = (dice != 0 ? dice : cell.runtime->random().next()) * 6364136223846793005U + 1;
+    dice = (dice != 0 ? dice : cell.runtime->random().next()) + 0x9E3779B97F4A7C15U;
     return (dice >> 32) * count >> 32;
 }
 
@@ -119,7 +121,7 @@ void Selection::unlink(std::span<ChannelOperation* const> operations) noexcept
 
 } // namespace detail
 
-bool Selecting::await_ready()
+[[gnu::flatten]] bool Selecting::await_ready()
 {
     detail::Cell& cell = detail::current_cell();
     if (!detail::may_go_on(cell)) {

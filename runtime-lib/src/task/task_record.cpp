@@ -96,15 +96,9 @@ TaskRecord::~TaskRecord()
     }
 }
 
-bool TaskRecord::is_cancelled() const noexcept
-{
-    return cancel_wanted_.load(std::memory_order_acquire) ||
-           (group_ != nullptr && group_->is_cancelled());
-}
-
 void TaskRecord::cancel() noexcept
 {
-    cancel_wanted_.store(true, std::memory_order_release);
+    cancelled_.store(true, std::memory_order_release);
     if (!is_done()) {
         // A cell is never given back, and one that has ended does not mind.
         wake(*cell_.cell);
@@ -170,6 +164,7 @@ Address start_task(Behaviour behaviour, std::shared_ptr<TaskRecord> record,
         panic("", "a task was spawned in a nursery that is closed");
     }
     record->group_ = group != nullptr ? std::move(group) : loose_group(spawner);
+    record->part_of_ = record->group_.get();
     record->shares_ = shares;
     Cell& cell = open_cell(*spawner.runtime);
     cell.idleness.store(in_background, std::memory_order_relaxed);

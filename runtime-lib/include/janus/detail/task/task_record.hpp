@@ -31,11 +31,10 @@ public:
     TaskRecord() = default;
     TaskRecord(TaskRecord const&) = delete;
     TaskRecord& operator=(TaskRecord const&) = delete;
-    ~TaskRecord() override;
+    virtual ~TaskRecord();
 
     bool is_done() const noexcept { return done_.load(std::memory_order_acquire); }
     void cancel() noexcept;
-    bool is_cancelled() const noexcept override;
     // The cell is woken at the end; look again after this call.
     void add_waiter(Cell& cell);
     // Once it is done, for who awaits it: throws what it ended with, if it failed.
@@ -54,7 +53,6 @@ private:
                               std::shared_ptr<TaskGroup> group, bool shares);
 
     std::atomic<bool> done_{false};
-    std::atomic<bool> cancel_wanted_{false};
     std::exception_ptr failure_;
     std::exception_ptr error_; // what the nursery fails with
     Address cell_;
