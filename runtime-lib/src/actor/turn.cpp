@@ -163,7 +163,7 @@ Turn give_way(Cell& cell)
             strand->drop();
         }
         if (now.worker != nullptr) {
-            now.worker->others_first.store(true, std::memory_order_relaxed);
+            now.worker->preempt();
         }
         requeue(cell);
         return Turn::over;

@@ -170,6 +170,8 @@ StealTrial::Sample Scheduler::work_done() noexcept
 {
     StealTrial::Sample sample{elapsed_nanoseconds(), 0, 0};
     for (Worker const* const worker : workers_) {
+        // A loop that gives way is one long piece of work, not many that are too short to steal.
+        sample.turns -= worker->preemptions.load(std::memory_order_relaxed);
         sample.turns += worker->picks.load(std::memory_order_relaxed);
         sample.messages += worker->messages.load(std::memory_order_relaxed);
     }

@@ -42,12 +42,13 @@ struct alignas(128) Worker {
     std::int64_t put_off_since = 0; // coarse milliseconds
     std::array<Runnable*, 8192> put_off{};
     std::atomic<std::uint64_t> picks{0};
-    std::atomic<std::uint64_t> messages{0};  // beyond the first of a turn
-    StealTrial trial;                        // of what this worker has stolen
-    std::atomic<Runnable*> running{nullptr}; // in the turn of this pick; null while idle
-    std::atomic<bool> others_first{false};   // the next pick looks at the queues first
-    std::atomic<bool> inside{false};         // the owner is at its own things
-    std::atomic<bool> taken{false};          // they are somebody else's until the turn ends
+    std::atomic<std::uint64_t> messages{0};    // beyond the first of a turn
+    std::atomic<std::uint64_t> preemptions{0}; // turns that ended in the middle of a loop
+    StealTrial trial;                          // of what this worker has stolen
+    std::atomic<Runnable*> running{nullptr};   // in the turn of this pick; null while idle
+    std::atomic<bool> others_first{false};     // the next pick looks at the queues first
+    std::atomic<bool> inside{false};           // the owner is at its own things
+    std::atomic<bool> taken{false};            // they are somebody else's until the turn ends
     std::atomic<Trouble> trouble{Trouble::none};
     std::atomic<bool> ended{false}; // the thread runs no more turns
     Lock taking;
@@ -66,6 +67,14 @@ struct alignas(128) Worker {
     void count_messages(std::uint64_t more) noexcept
     {
         messages.store(messages.load(std::memory_order_relaxed) + more, std::memory_order_relaxed);
+    }
+
+    // The running actor has used up its rounds. Only on its own thread.
+    void preempt() noexcept
+    {
+        others_first.store(true, std::memory_order_relaxed);
+        preemptions.store(preemptions.load(std::memory_order_relaxed) + 1,
+                          std::memory_order_relaxed);
     }
 
     // Only in a turn of its own.

@@ -3,6 +3,8 @@
 #include <array>
 #include <memory>
 
+#include "../actor/looping.hpp"
+#include "../actor/two_workers.hpp"
 #include "../actor/virtual_world.hpp"
 #include "actor/life.hpp"
 #include "message/runtime.hpp"
@@ -112,4 +114,27 @@ TEST_CASE("what was stolen without a gain is left to the others", "[scheduler]")
         ++shared;
     }
     REQUIRE(taken + shared == cells.size());
+}
+
+TEST_CASE("a loop that gives way counts as one long turn", "[scheduler]")
+{
+    janus::ActorSystem system{two_workers()};
+    std::vector<std::string> notes;
+    auto const looper = system.spawn<looping::Looper>("a", &notes);
+    REQUIRE(looper.ask_blocking(looping::LoopMsg::Plain{4'000}).is_ok());
+    REQUIRE(notes.size() == 4'000);
+    REQUIRE(system.runtime().work_done().turns < 100); // it gave way a thousand times
+}
+
+TEST_CASE("values that pass through a channel count as messages", "[scheduler]")
+{
+    janus::ActorSystem system{two_workers()};
+    system.run([]() -> janus::Task<> {
+        auto const channel = janus::Channel<int>::buffered(100);
+        for (int i = 0; i < 100; ++i) {
+            channel.try_send(i);
+        }
+        co_return;
+    });
+    REQUIRE(system.runtime().work_done().messages >= 100);
 }
