@@ -17,6 +17,15 @@ bool is_waited_for(Cell const& cell) noexcept
     return cell.backpressure.load(std::memory_order_seq_cst);
 }
 
+// For one free place it would not pay to wake all that wait, and the nearest would always get it.
+bool is_half_empty(Cell const& cell) noexcept
+{
+    MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
+    Level const level = inbox_level(cell.inbox.load(std::memory_order_acquire)) +
+                        cell.backlog.load(std::memory_order_relaxed);
+    return messages_of(level) <= limits.messages / 2 && weight_of(level) <= limits.weight / 2;
+}
+
 } // namespace
 
 bool has_capacity(Address address) noexcept
@@ -38,7 +47,7 @@ bool pauses_for(Cell const* sender, Address target) noexcept
     if (sender == nullptr || sender == target.cell) {
         return false;
     }
-    if (!is_waited_for(*sender) || has_capacity(address_of(*sender))) {
+    if (!is_waited_for(*sender) || is_half_empty(*sender)) {
         return true;
     }
     Cell& full = *target.cell;
@@ -56,7 +65,7 @@ bool capacity_or_wait(Cell& sender, Address target) noexcept
         return true;
     }
     // Only now: let go earlier, they could fill its mailbox again before it waits, time after time.
-    if (is_waited_for(sender) && has_capacity(address_of(sender))) {
+    if (is_waited_for(sender) && is_half_empty(sender)) {
         sender.runtime->release_waiting_senders(sender);
     }
     sender.runtime->add_waiting_sender(*target.cell, sender);
@@ -75,9 +84,11 @@ void pause_before_next_message(Address target) noexcept
 
 void release_senders(Cell& target) noexcept
 {
-    // Under sanitizers a message counts before it is refused, so a mailbox may look full for a
-    // moment. Who is woken for nothing waits again.
-    if (JANUS_SANITIZED || target.phase.load(std::memory_order_relaxed) == Phase::dead ||
+    // Under sanitizers a message counts before it is refused, so even an empty mailbox may look
+    // full for a moment.
+    bool const is_empty = JANUS_SANITIZED && target.queue == nullptr &&
+                          newest(target.inbox.load(std::memory_order_seq_cst)) == nullptr;
+    if (is_empty || target.phase.load(std::memory_order_relaxed) == Phase::dead ||
         has_capacity(address_of(target))) {
         target.runtime->release_waiting_senders(target);
     }

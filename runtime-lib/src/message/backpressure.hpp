@@ -1,7 +1,7 @@
 #pragma once
 // Backpressure: how senders wait while a mailbox is full. A sender never begins to wait while it
-// has senders waiting itself, so no cycle can close: if it has room it lets them go first, else it
-// works its mailbox off. Nor does one wait that sends to itself.
+// has senders waiting itself, so no cycle can close: it works off half of its mailbox, then
+// lets them go. Nor does one wait that sends to itself.
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/cell.hpp>

@@ -234,15 +234,15 @@ void Runtime::add_waiting_sender(Cell& target, Cell& sender)
 {
     LockGuard guard(waiting_senders_lock_);
     waiting_senders_[&target].push_back(&sender);
+    last_waited_for_[&sender] = &target;
     target.backpressure.store(true, std::memory_order_seq_cst);
 }
 
 bool Runtime::is_waiting_sender(Cell const& target, Cell const& sender) noexcept
 {
     LockGuard guard(waiting_senders_lock_);
-    auto const waiting = waiting_senders_.find(&target);
-    return waiting != waiting_senders_.end() &&
-           std::ranges::find(waiting->second, &sender) != waiting->second.end();
+    auto const last = last_waited_for_.find(&sender);
+    return last != last_waited_for_.end() && last->second == &target;
 }
 
 void Runtime::release_waiting_senders(Cell& target) noexcept
@@ -254,6 +254,12 @@ void Runtime::release_waiting_senders(Cell& target) noexcept
         auto waiting = waiting_senders_.extract(&target);
         if (!waiting.empty()) {
             released = std::move(waiting.mapped());
+        }
+        for (Cell const* const sender : released) {
+            if (auto const last = last_waited_for_.find(sender);
+                last != last_waited_for_.end() && last->second == &target) {
+                last_waited_for_.erase(last);
+            }
         }
     }
     for (Cell* const sender : released) {

@@ -164,7 +164,8 @@ private:
     Runnable* free_cells_ = nullptr; // beyond those that the workers keep for themselves
 
     Lock waiting_senders_lock_;
-    std::unordered_map<Cell const*, std::vector<Cell*>> waiting_senders_; // by target
+    std::unordered_map<Cell*, std::vector<Cell*>> waiting_senders_; // by target
+    std::unordered_map<Cell const*, Cell const*> last_waited_for_;  // by sender
 
     Lock idle_lock_;
     std::vector<Cell*> idle_waiters_;

@@ -168,12 +168,14 @@ Runnable* Scheduler::take_shared(Worker& worker) noexcept
 
 StealTrial::Sample Scheduler::work_done() noexcept
 {
+    auto const count = [](std::atomic<std::uint64_t> const& counter) {
+        return static_cast<std::int64_t>(counter.load(std::memory_order_relaxed));
+    };
     StealTrial::Sample sample{elapsed_nanoseconds(), 0, 0};
     for (Worker const* const worker : workers_) {
         // A loop that gives way is one long piece of work, not many that are too short to steal.
-        sample.turns -= worker->preemptions.load(std::memory_order_relaxed);
-        sample.turns += worker->picks.load(std::memory_order_relaxed);
-        sample.messages += worker->messages.load(std::memory_order_relaxed);
+        sample.turns += count(worker->picks) - count(worker->preemptions);
+        sample.messages += count(worker->messages);
     }
     return sample;
 }

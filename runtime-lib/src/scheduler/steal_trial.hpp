@@ -17,8 +17,8 @@ public:
     // The work that all workers have done up to an instant.
     struct Sample {
         std::int64_t nanoseconds = 0;
-        std::uint64_t turns = 0;
-        std::uint64_t messages = 0; // beyond the first of a turn
+        std::int64_t turns = 0;    // one that has given way drops out until it goes on
+        std::int64_t messages = 0; // beyond the first of a turn
     };
     // Unknown: before it began to steal one turn took all the time, which tells nothing about the
     // others.
@@ -34,7 +34,7 @@ public:
     {
         rate_before_ = rate(before, now);
         turn_time_ = (now.nanoseconds - before.nanoseconds) /
-                     std::max<std::int64_t>(static_cast<std::int64_t>(now.turns - before.turns), 1);
+                     std::max<std::int64_t>(now.turns - before.turns, 1);
         knows_before_ = now.turns - before.turns >= fewest_turns;
         begun_ = now;
         runs_.store(true, std::memory_order_relaxed);
@@ -77,7 +77,7 @@ public:
 
     static constexpr std::int64_t duration = 2'000'000; // nanoseconds, as all times here
     static constexpr std::int64_t warm_up = 20'000'000;
-    static constexpr std::uint64_t fewest_turns = 10;
+    static constexpr std::int64_t fewest_turns = 10;
     static constexpr std::int64_t eager_time = 50'000'000;
     static constexpr std::int64_t shortest_rest = 20'000'000;
     static constexpr int most_doublings = 5;
@@ -89,7 +89,7 @@ private:
     // In a millisecond.
     static double rate(Sample from, Sample to) noexcept
     {
-        std::uint64_t const done = to.turns - from.turns + to.messages - from.messages;
+        std::int64_t const done = to.turns - from.turns + to.messages - from.messages;
         std::int64_t const time = to.nanoseconds - from.nanoseconds;
         return static_cast<double>(done) * 1e6 /
                static_cast<double>(std::max<std::int64_t>(time, 1));

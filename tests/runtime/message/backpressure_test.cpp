@@ -109,7 +109,7 @@ TEST_CASE("a slow end holds up a whole pipeline", "[mailbox]")
         sim.pass(janus::seconds(3));
         CAPTURE(seed);
         CHECK(parts[3].sent == 1'000);
-        CHECK(std::ranges::max(parts, {}, &Part::most_waiting).most_waiting <= 8);
+        CHECK(std::ranges::max(parts, {}, &Part::most_waiting).most_waiting <= 12);
     }
 }
 

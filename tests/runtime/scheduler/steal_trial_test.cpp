@@ -21,7 +21,7 @@ constexpr std::int64_t millisecond = 1'000'000;
 
 // One worker did a thousand turns in the millisecond before it was stolen from.
 struct Begun : StealTrial {
-    explicit Begun(std::uint64_t turns = 1'000)
+    explicit Begun(std::int64_t turns = 1'000)
     {
         begin(Sample{0, 0, 0}, Sample{millisecond, turns, 0});
     }
@@ -100,7 +100,7 @@ TEST_CASE("what was stolen without a gain is left to the others", "[scheduler]")
         worker->push_back(cell);
     }
     // A thousand turns in the millisecond before it steals, none after it.
-    worker->trial.begin(Sample{-millisecond, std::uint64_t{0} - 1'000, 0}, Sample{0, 0, 0});
+    worker->trial.begin(Sample{-millisecond, -1'000, 0}, Sample{0, 0, 0});
     clock.advance_to(StealTrial::duration);
     std::size_t taken = 0;
     while (worker->pick() != nullptr) {
@@ -124,6 +124,8 @@ TEST_CASE("a loop that gives way counts as one long turn", "[scheduler]")
     REQUIRE(looper.ask_blocking(looping::LoopMsg::Plain{4'000}).is_ok());
     REQUIRE(notes.size() == 4'000);
     REQUIRE(system.runtime().work_done().turns < 100); // it gave way a thousand times
+    // Seen between two of its turns.
+    REQUIRE(StealTrial::is_heavy(Sample{0, 1, 0}, Sample{millisecond, 0, 0}));
 }
 
 TEST_CASE("values that pass through a channel count as messages", "[scheduler]")
