@@ -44,7 +44,8 @@ async function play(first, second) {
   const right = await open(second.ports[0]);
   await right.shows("note", "green paddle");
   await right.press("ArrowUp");
-  await left.until("paddles[1].style.transform === 'translateY(-8px)'");
+  // From two nodes either may reach the lobby first, and get the left side.
+  await left.until("document.querySelector('rect:not(.own)').style.transform === 'translateY(-8px)'");
   await left.until("/^[1-5] : 0/.test(score.innerText)");
   await right.close();
   await left.shows("note", "You have won");
