@@ -81,6 +81,7 @@ struct Extras : Pooled {
         Pid pid;
         ExitReason reason;
         DownHandler handler;
+        std::uint64_t marker = 0; // it also waits for the messages before this end marker
     };
     std::vector<Notice> postponed;
     Notice noticing;     // being told
@@ -106,6 +107,21 @@ inline bool comes_back(Cell const& cell) noexcept
 {
     return cell.extras != nullptr &&
            (cell.extras->grain != nullptr || cell.extras->supervisor.cell != nullptr);
+}
+
+// The first that may be told now, or the end.
+inline auto due_notice(Extras& extras) noexcept
+{
+    auto notice = extras.postponed.begin();
+    while (notice != extras.postponed.end() && notice->marker != 0) {
+        ++notice;
+    }
+    return notice;
+}
+
+inline bool has_due_notice(Extras& extras) noexcept
+{
+    return due_notice(extras) != extras.postponed.end();
 }
 
 inline bool is_interleaved(Extras const& extras) noexcept

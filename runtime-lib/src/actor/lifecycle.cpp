@@ -289,8 +289,9 @@ Turn deliver_down(Cell& cell)
 {
     Extras& extras = *cell.extras;
     // The handler stays until the next notice: a coroutine of its own refers to it.
-    extras.noticing = std::move(extras.postponed.front());
-    extras.postponed.erase(extras.postponed.begin());
+    auto const due = due_notice(extras);
+    extras.noticing = std::move(*due);
+    extras.postponed.erase(due);
     Extras::Notice const& notice = extras.noticing;
     try {
         Behaviour hook = notice.handler ? notice.handler(notice.pid, notice.reason)

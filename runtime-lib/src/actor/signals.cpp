@@ -89,7 +89,7 @@ Turn linked_exit(Cell& cell, Signal& signal)
         return Turn::goes_on;
     }
     if (extras.traps_exits) {
-        extras.postponed.push_back({signal.pid, signal.reason, nullptr});
+        extras.postponed.push_back({signal.pid, signal.reason, nullptr, signal.marker});
         return Turn::goes_on;
     }
     if (!signal.reason.is_abnormal()) {
@@ -104,8 +104,19 @@ void monitored_ended(Cell& cell, Signal& signal)
     Extras& extras = extras_of(cell);
     auto found = extras.watching.extract(signal.monitor);
     if (!found.empty()) {
-        extras.postponed.push_back(
-            {signal.pid, std::move(signal.reason), std::move(found.mapped().handler)});
+        extras.postponed.push_back({signal.pid, std::move(signal.reason),
+                                    std::move(found.mapped().handler), signal.marker});
+    }
+}
+
+void marker_reached(Cell& cell, std::uint64_t marker)
+{
+    if (cell.extras != nullptr) {
+        auto& notices = cell.extras->postponed;
+        auto const notice = std::ranges::find(notices, marker, &Extras::Notice::marker);
+        if (notice != notices.end()) {
+            notice->marker = 0;
+        }
     }
 }
 
@@ -156,6 +167,9 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
         return linked_exit(cell, *signal);
     case What::down:
         monitored_ended(cell, *signal);
+        return Turn::goes_on;
+    case What::reached:
+        marker_reached(cell, signal->marker);
         return Turn::goes_on;
     case What::trim:
         trim(cell);

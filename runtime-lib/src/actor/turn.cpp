@@ -216,7 +216,7 @@ Turn wait_step(Cell& cell)
         if (late && phase != Phase::running && phase != Phase::halting) {
             return end_incarnation(cell, extras.exit_reason);
         }
-        if (waiter.receives && phase == Phase::running && !extras.postponed.empty()) {
+        if (waiter.receives && phase == Phase::running && has_due_notice(extras)) {
             return deliver_down(cell);
         }
         if (waiter.receives && extras.full_target.cell != nullptr) {
@@ -231,6 +231,9 @@ Turn wait_step(Cell& cell)
             return begin_stop(cell);
         }
         return park_or_go_on(cell, waiter.receives);
+    }
+    if (waiter.receives && cell.signals.load(std::memory_order_relaxed) != nullptr) [[unlikely]] {
+        return Turn::goes_on; // an end marker may have lain before the message
     }
     if (cell.messages_left.load(std::memory_order_relaxed) == 0) {
         requeue(cell);

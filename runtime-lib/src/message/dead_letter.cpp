@@ -45,10 +45,11 @@ void drop_silently(Envelope* envelope, AskError const& reason) noexcept
 void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept
 {
     bool const full = why == Delivery::full;
-    // A request needs no warning: its caller is told.
-    bool const is_request =
-        envelope->slot != 0 && request_slot(envelope->slot)->operations->is_request;
-    if (!is_request && to.cell != nullptr) {
+    // The caller of a request is told, and nobody misses what was taken back.
+    AnswerSlot const* const slot = request_slot(envelope->slot);
+    bool const is_missed =
+        slot == nullptr || !(slot->operations->is_request || slot->is_abandoned());
+    if (is_missed && to.cell != nullptr) {
         PayloadOperations const& payload = *envelope->operations;
         to.cell->runtime->warn(
             "dead letter: " +

@@ -277,9 +277,17 @@ bool may_receive(Cell& cell) noexcept
     return spend_message(cell) && cell.signals.load(std::memory_order_relaxed) == nullptr;
 }
 
+// An end marker on the way to the next message leaves a signal, which comes first.
+inline Envelope* take_wanted(Cell& cell) noexcept
+{
+    return has_message(cell) && cell.signals.load(std::memory_order_relaxed) == nullptr
+               ? take_envelope(cell)
+               : nullptr;
+}
+
 [[gnu::noinline]] Envelope* begin_receive_with_care(Cell& cell) noexcept
 {
-    return may_receive(cell) && has_message(cell) ? take_envelope(cell) : nullptr;
+    return may_receive(cell) ? take_wanted(cell) : nullptr;
 }
 
 [[gnu::noinline]] Envelope* begin_next_with_care(Cell& cell) noexcept
@@ -293,7 +301,7 @@ bool may_receive(Cell& cell) noexcept
             return envelope;
         }
     }
-    return has_message(cell) ? take_envelope(cell) : nullptr;
+    return take_wanted(cell);
 }
 
 } // namespace

@@ -4,6 +4,7 @@
 
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
+#include "message/end_marker.hpp"
 #include "message/receiving.hpp"
 
 namespace janus::detail {
@@ -37,7 +38,8 @@ void post_signal_about(Address to, Signal::Kind kind, Address actor, std::uint64
     signal->pid = pid_of(actor);
     signal->monitor = monitor;
     signal->reason = std::move(reason);
-    post_signal(to, std::move(signal));
+    bool const has_ended = kind == Signal::Kind::down || kind == Signal::Kind::exit;
+    has_ended ? post_with_end_marker(to, std::move(signal)) : post_signal(to, std::move(signal));
 }
 
 void post_call(Address to, std::shared_ptr<Call> work) noexcept

@@ -30,6 +30,7 @@ struct Signal : Pooled {
         unlink,     //
         down,       // the actor `pid`, which `monitor` is about, ended
         exit,       // the linked actor `pid` ended
+        reached,    // the messages that came before the end marker `marker` are handled
         trim,       // drop the oldest messages that are too many
         call,       // run `work` in the cell's turn
         interleave, // handle `envelope`, though another message waits
@@ -44,6 +45,7 @@ struct Signal : Pooled {
     Address from;
     Pid pid;
     std::uint64_t monitor = 0; // which one it is about
+    std::uint64_t marker = 0;  // of `down`, `exit` and `reached`; 0 is none
     std::int64_t due = 0;      // of `halt` and `hurry`: when the actor is ended anyhow
     ExitReason reason;
     std::shared_ptr<Call> work; // what `start` and `call` do
