@@ -85,11 +85,13 @@ void give_way_to_threads() noexcept
     sched_yield();
 }
 
+// Before `main`: once there is a second thread, the kernel takes 10 to 20 ms for it.
+static bool const has_barrier =
+    ::syscall(SYS_membarrier, MEMBARRIER_CMD_REGISTER_PRIVATE_EXPEDITED, 0, 0) == 0;
+
 bool barrier_in_all_threads() noexcept
 {
-    static bool const possible =
-        ::syscall(SYS_membarrier, MEMBARRIER_CMD_REGISTER_PRIVATE_EXPEDITED, 0, 0) == 0;
-    return possible && ::syscall(SYS_membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0, 0) == 0;
+    return has_barrier && ::syscall(SYS_membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0, 0) == 0;
 }
 
 void WorkerThreads::start(void (*run)(void*), void* argument)
