@@ -58,8 +58,8 @@ Delivery when_full(ActorKind const& kind, Level level, Limit limit) noexcept
     return Delivery::delivered;
 }
 
-// An overfull inbox grows long while its actor pauses for others.
-void point_far_ahead(Cell const& cell, Envelope& envelope, Level level) noexcept
+// What comes to a long mailbox has left the caches, or lies in another core's, when it is fetched.
+[[gnu::always_inline]] inline void point_far_ahead(Cell const& cell, Envelope& envelope, Level level) noexcept
 {
     thread_local constinit std::array<RecentEnvelopes, 64> sent{};
     auto& recent = sent[reinterpret_cast<std::uintptr_t>(&cell) / sizeof(Cell) % sent.size()];
@@ -94,6 +94,8 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
                 count_refused(cell, *envelope);
                 return outcome;
             }
+        }
+        if (total >= long_inbox) {
             point_far_ahead(cell, *envelope, level);
         }
         if (put_in(cell, envelope, word, level)) {
@@ -184,10 +186,13 @@ enum class Plainly : std::uint8_t { not_at_all, delivered, delivered_to_few, del
     count_in(cell, *envelope);
     std::uintptr_t word = cell.inbox.load(std::memory_order_acquire);
     Level const level = level_with(word, *envelope);
+    Level const total = level + cell.backlog.load(std::memory_order_relaxed);
+    bool const has_room = (word & closed) == 0 && limits.surely_allow(total);
+    if (has_room && total >= long_inbox) [[unlikely]] {
+        point_far_ahead(cell, *envelope, level);
+    }
     // One attempt: what a second one would need to keep costs every message.
-    if ((word & closed) != 0 ||
-        !limits.surely_allow(level + cell.backlog.load(std::memory_order_relaxed)) ||
-        !put_in(cell, envelope, word, level)) [[unlikely]] {
+    if (!has_room || !put_in(cell, envelope, word, level)) [[unlikely]] {
         count_refused(cell, *envelope);
         return Plainly::not_at_all;
     }
