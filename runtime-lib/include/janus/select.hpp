@@ -3,10 +3,12 @@
 // chosen fairly. Awaiting it yields the number of the case, or one of the named outcomes. A closed
 // channel's case is skipped while there is another one. Belongs to one task.
 
+#include <array>
 #include <coroutine>
+#include <memory>
 #include <optional>
 #include <source_location>
-#include <vector>
+#include <span>
 
 #include <janus/channel.hpp>
 #include <janus/detail/message/suspend.hpp>
@@ -16,31 +18,32 @@
 
 namespace janus {
 
-class [[nodiscard]] Selecting : detail::Waiter {
+class [[nodiscard]] Selecting {
 public:
     static constexpr int timed_out = detail::Selection::timed_out;
     static constexpr int none_ready = detail::Selection::none_ready;
     static constexpr int all_closed = detail::Selection::all_closed;
 
     template <class... Cases>
-    explicit Selecting(std::source_location where, Cases&... cases)
-        : Waiter{.ready = &Selecting::is_ready,
-                 .cancellable = true,
-                 .waits_for = detail::WaitsFor::others},
-          where_(where)
+    explicit Selecting(std::source_location where, Cases&... cases) : where_(where)
     {
         if constexpr (sizeof...(cases) <= few) {
-            few_ = {&cases.operation...};
             operations_ = std::span(few_).first(sizeof...(cases));
         } else {
-            operations_ = many_ = {&cases.operation...};
+            many_ = std::make_unique<detail::ChannelOperation*[]>(sizeof...(cases));
+            operations_ = std::span(many_.get(), sizeof...(cases));
         }
         [[maybe_unused]] int index = 0;
-        ((cases.operation.index = index++), ...);
+        ((operations_[index] = &cases.operation, cases.operation.index = index++), ...);
     }
     Selecting(Selecting const&) = delete;
     Selecting& operator=(Selecting const&) = delete;
-    ~Selecting() { selection_.withdraw(operations_); }
+    ~Selecting()
+    {
+        if (wait_) {
+            end_wait();
+        }
+    }
 
     // Chooses `timed_out` when nothing could go on for so long.
     void set_timeout(Duration time) { timeout_ = time; }
@@ -49,20 +52,30 @@ public:
 
     bool await_ready();
     void await_suspend(std::coroutine_handle<> caller);
-    int await_resume();
+    int await_resume() { return wait_ ? finish_wait() : chosen_; }
 
 private:
-    static bool is_ready(Waiter const& waiter) noexcept;
+    // Most find a case that is ready, and need none.
+    struct Wait : detail::Waiter {
+        Wait();
+
+        detail::Selection selection;
+        detail::Timer timer;
+    };
+
+    static bool is_ready(detail::Waiter const& waiter) noexcept;
     bool closed_ends() const noexcept { return !timeout_ && !has_default_; }
+    int end_wait() noexcept;
+    int finish_wait();
 
     static constexpr std::size_t few = 4;
     std::array<detail::ChannelOperation*, few> few_;
-    std::vector<detail::ChannelOperation*> many_;
+    std::unique_ptr<detail::ChannelOperation*[]> many_;
     std::span<detail::ChannelOperation*> operations_; // one of the two
-    detail::Selection selection_;
     std::optional<Duration> timeout_;
     bool has_default_ = false;
-    detail::Timer timer_;
+    int chosen_; // without a wait
+    std::optional<Wait> wait_;
     std::source_location where_;
 };
 

@@ -121,6 +121,10 @@ void Selection::unlink(std::span<ChannelOperation* const> operations) noexcept
 
 } // namespace detail
 
+Selecting::Wait::Wait()
+    : Waiter{.ready = &is_ready, .cancellable = true, .waits_for = detail::WaitsFor::others}
+{}
+
 [[gnu::flatten]] bool Selecting::await_ready()
 {
     detail::Cell& cell = detail::current_cell();
@@ -131,49 +135,58 @@ void Selection::unlink(std::span<ChannelOperation* const> operations) noexcept
     std::size_t at = detail::any_of_them(cell, operations_.size());
     for (std::size_t left = operations_.size(); left > 0; --left) {
         if (operations_[at]->queue->attempt(*operations_[at])) {
-            selection_.decide(operations_[at]->index);
+            chosen_ = static_cast<int>(at);
             return true;
         }
         at = at + 1 == operations_.size() ? 0 : at + 1;
     }
     if (has_default_) {
-        selection_.begin(cell, operations_, false, false);
-        selection_.decide(none_ready);
+        detail::Selection selection;
+        selection.begin(cell, operations_, false, false);
+        selection.decide(none_ready);
+        chosen_ = selection.outcome();
     }
-    return selection_.is_settled();
+    return has_default_;
 }
 
 void Selecting::await_suspend(std::coroutine_handle<> caller)
 {
     detail::Cell& cell = detail::current_cell();
+    Wait& wait = wait_.emplace();
     if (!detail::must_cancel(cell)) {
-        selection_.begin(cell, operations_, !has_default_, closed_ends());
+        wait.selection.begin(cell, operations_, !has_default_, closed_ends());
         if (has_default_) {
-            selection_.decide(none_ready);
+            wait.selection.decide(none_ready);
         } else if (timeout_) {
-            detail::arm(timer_, cell, detail::due_after(cell, *timeout_));
+            detail::arm(wait.timer, cell, detail::due_after(cell, *timeout_));
         }
     }
-    detail::suspend(cell, caller, *this);
+    detail::suspend(cell, caller, wait);
 }
 
-int Selecting::await_resume()
+int Selecting::end_wait() noexcept
 {
-    if (timer_.fired.load(std::memory_order_acquire)) {
-        selection_.decide(timed_out);
+    int const outcome = wait_->selection.withdraw(operations_);
+    wait_.reset();
+    return outcome;
+}
+
+int Selecting::finish_wait()
+{
+    if (wait_->timer.fired.load(std::memory_order_acquire)) {
+        wait_->selection.decide(timed_out);
     }
-    detail::disarm(timer_);
-    int const outcome = selection_.withdraw(operations_);
+    int const outcome = end_wait();
     if (outcome == detail::Selection::undecided) {
         throw Cancelled(where_);
     }
     return outcome;
 }
 
-bool Selecting::is_ready(Waiter const& waiter) noexcept
+bool Selecting::is_ready(detail::Waiter const& waiter) noexcept
 {
-    auto const& self = static_cast<Selecting const&>(waiter);
-    return self.selection_.is_settled() || self.timer_.fired.load(std::memory_order_acquire);
+    auto const& wait = static_cast<Wait const&>(waiter);
+    return wait.selection.is_settled() || wait.timer.fired.load(std::memory_order_acquire);
 }
 
 } // namespace janus

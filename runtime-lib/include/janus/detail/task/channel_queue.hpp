@@ -20,20 +20,20 @@ class Selection;
 // One send or receive. It lives in a coroutine's frame while it waits in a queue.
 struct ChannelOperation {
     ChannelOperation(ChannelQueue& on, bool is_send, void* content)
-        : queue(&on), sends(is_send), slot(content)
+        : queue(&on), slot(content), sends(is_send)
     {}
     ChannelOperation(ChannelOperation const&) = delete;
     ChannelOperation& operator=(ChannelOperation const&) = delete;
 
     ChannelQueue* queue;
-    bool sends;
     void* slot; // a T to send, or a std::optional<T> to receive into
     int index = 0;
-    Selection* selection = nullptr;
-    // In the queue's list, under its lock.
+    bool sends;
+    // In the queue's list, under its lock. The rest has a value only then.
     bool linked = false;
-    ChannelOperation* previous = nullptr;
-    ChannelOperation* next = nullptr;
+    Selection* selection;
+    ChannelOperation* previous;
+    ChannelOperation* next;
 };
 
 class Selection {
