@@ -49,7 +49,7 @@ public:
             }
             return {&*slots_[at].entry, false};
         }
-        if ((slots_.size() + 1) * 4 > index_.size() * 3) {
+        if ((slots_.size() + 1) * 2 > index_.size()) {
             rebuild();
         }
         slots_.push_back(Slot{hash, next_number_, Option<Entry>(make())});
@@ -127,7 +127,7 @@ private:
             slots_.erase(slots_.begin() + static_cast<std::ptrdiff_t>(out), slots_.end());
         }
         std::size_t room = 8;
-        while (room * 3 < (size_ + 1) * 8) {
+        while (room < size_ * 4) {
             room *= 2;
         }
         index_.assign(room, unused);
