@@ -244,7 +244,7 @@ def janus_reply(value):
 
 
 def janus_channel(value):
-    state = value["state_"]["queue_"]
+    state = value["state_"]["object_"]
     if not state:
         return janus_not_made()
     state = state.cast(state.dynamic_type)

@@ -3,14 +3,13 @@
 // captured `var` cells. One made without a closure must get one before it is called.
 // Calling it is as safe across threads as the closure itself.
 
-#include <atomic>
-#include <cstddef>
 #include <functional>
 #include <type_traits>
 #include <utility>
 
 #include <janus/string.hpp>
 #include <janus/values/forward.hpp>
+#include <janus/values/intrusive_ptr.hpp>
 #include <janus/values/unit.hpp>
 
 namespace janus {
@@ -38,24 +37,6 @@ public:
     {
         return Function(new Itself<F>(std::move(closure)));
     }
-    Function(Function const& other) noexcept : closure_(other.closure_)
-    {
-        if (closure_) {
-            closure_->users.fetch_add(1, std::memory_order_relaxed);
-        }
-    }
-    Function(Function&& other) noexcept : closure_(std::exchange(other.closure_, nullptr)) {}
-    Function& operator=(Function other) noexcept
-    {
-        std::swap(closure_, other.closure_);
-        return *this;
-    }
-    ~Function()
-    {
-        if (closure_ && closure_->users.fetch_sub(1, std::memory_order_acq_rel) == 1) {
-            delete closure_;
-        }
-    }
 
     R operator()(Arguments... arguments) const
     {
@@ -64,13 +45,8 @@ public:
     String to_text() const { return String("fn"); }
 
 private:
-    struct Callable {
-        Callable() = default;
-        Callable(Callable const&) = delete;
-        Callable& operator=(Callable const&) = delete;
-        virtual ~Callable() = default;
+    struct Callable : detail::RefCounted {
         virtual R call(Arguments... arguments) = 0;
-        std::atomic<std::size_t> users{1};
     };
     template <class F> struct Holder final : Callable {
         explicit Holder(F const& from) : closure(from) {}
@@ -89,7 +65,6 @@ private:
         explicit Itself(F&& from) : closure(std::move(from)) {}
         R call(Arguments... arguments) override
         {
-            this->users.fetch_add(1, std::memory_order_relaxed);
             Function const own(this);
             return closure(own, std::forward<Arguments>(arguments)...);
         }
@@ -98,7 +73,7 @@ private:
 
     explicit Function(Callable* closure) noexcept : closure_(closure) {}
 
-    Callable* closure_ = nullptr;
+    detail::IntrusivePtr<Callable> closure_;
 };
 
 } // namespace janus

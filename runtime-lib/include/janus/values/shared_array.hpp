@@ -176,6 +176,7 @@ private:
     static constexpr std::size_t alignment = alignof(T) > alignof(std::max_align_t)
                                                  ? alignof(T)
                                                  : alignof(std::max_align_t);
+    static constexpr bool is_over_aligned = alignment > __STDCPP_DEFAULT_NEW_ALIGNMENT__;
     static constexpr std::size_t offset = (sizeof(Header) + alignment - 1) / alignment * alignment;
 
     Header* header() const noexcept
@@ -216,8 +217,9 @@ private:
             throw std::length_error("list too long");
         }
         std::size_t const bytes = offset + capacity * sizeof(T);
-        char* const memory =
-            static_cast<char*>(::operator new (bytes, std::align_val_t{alignment}));
+        char* const memory = static_cast<char*>(
+            is_over_aligned ? ::operator new (bytes, std::align_val_t{alignment})
+                            : ::operator new(bytes));
         ::new (memory) Header;
         return reinterpret_cast<T*>(memory + offset);
     }
@@ -225,7 +227,8 @@ private:
     {
         auto* const header = reinterpret_cast<Header*>(reinterpret_cast<char*>(data) - offset);
         header->~Header();
-        ::operator delete (header, std::align_val_t{alignment});
+        is_over_aligned ? ::operator delete (header, std::align_val_t{alignment})
+                        : ::operator delete(header);
     }
     void copy_from(T const* source)
     {

@@ -7,10 +7,10 @@
 #include <atomic>
 #include <cstdint>
 #include <span>
-#include <utility>
 
 #include <janus/detail/message/cell.hpp>
 #include <janus/detail/seams/lock.hpp>
+#include <janus/values/intrusive_ptr.hpp>
 
 namespace janus::detail {
 
@@ -95,11 +95,9 @@ private:
     bool is_contested_ = false; // not all who may claim it hold the same lock
 };
 
-class ChannelQueue {
+class ChannelQueue : public RefCounted {
 public:
     explicit ChannelQueue(std::int64_t capacity) : capacity_(capacity) {}
-    ChannelQueue(ChannelQueue const&) = delete;
-    ChannelQueue& operator=(ChannelQueue const&) = delete;
 
     void close() noexcept;
     bool is_closed() const noexcept;
@@ -109,14 +107,11 @@ public:
     bool attempt(ChannelOperation& operation);
 
 protected:
-    virtual ~ChannelQueue() = default;
-
     virtual void push(void* from) = 0;
     virtual void pop(void* into) = 0;
     virtual void hand_over(void* from, void* into) = 0;
 
 private:
-    friend class ChannelShare;
     friend class OneOperation;
     friend class Selection;
 
@@ -132,7 +127,6 @@ private:
     void unlink(ChannelOperation& operation) noexcept;
     void close_waiting(List& list) noexcept;
 
-    std::atomic<std::size_t> shares_{1};
     mutable SpinLock lock_;
     std::int64_t const capacity_;
     std::int64_t buffered_ = 0;
@@ -141,37 +135,6 @@ private:
     List receivers_;
 };
 
-// Keeps a queue alive. One word, unlike a `std::shared_ptr`: it is copied into each call that
-// waits.
-class ChannelShare {
-public:
-    // Of a new one.
-    explicit ChannelShare(ChannelQueue* queue) noexcept : queue_(queue) {}
-    ChannelShare(ChannelShare const& other) noexcept : queue_(other.queue_)
-    {
-        if (queue_ != nullptr) {
-            queue_->shares_.fetch_add(1, std::memory_order_relaxed);
-        }
-    }
-    ChannelShare(ChannelShare&& other) noexcept : queue_(std::exchange(other.queue_, nullptr)) {}
-    ChannelShare& operator=(ChannelShare other) noexcept
-    {
-        std::swap(queue_, other.queue_);
-        return *this;
-    }
-    ~ChannelShare()
-    {
-        if (queue_ != nullptr && queue_->shares_.fetch_sub(1, std::memory_order_acq_rel) == 1) {
-            delete queue_;
-        }
-    }
-
-    ChannelQueue& operator*() const noexcept { return *queue_; }
-    ChannelQueue* operator->() const noexcept { return queue_; }
-    friend bool operator==(ChannelShare const&, ChannelShare const&) = default;
-
-private:
-    ChannelQueue* queue_;
-};
+using ChannelShare = IntrusivePtr<ChannelQueue>;
 
 } // namespace janus::detail

@@ -1,0 +1,59 @@
+#pragma once
+// detail::IntrusivePtr<T>: shares an object that counts its owners itself. One word, unlike a
+// `std::shared_ptr`, for handles that are copied into each call. Copies may live in any thread.
+
+#include <atomic>
+#include <cstddef>
+#include <utility>
+
+namespace janus::detail {
+
+// The base of such an object.
+class RefCounted {
+public:
+    RefCounted(RefCounted const&) = delete;
+    RefCounted& operator=(RefCounted const&) = delete;
+
+protected:
+    RefCounted() = default;
+    virtual ~RefCounted() = default;
+
+private:
+    template <class> friend class IntrusivePtr;
+
+    std::atomic<std::size_t> owners_{0};
+};
+
+template <class T> class IntrusivePtr {
+public:
+    IntrusivePtr() noexcept = default;
+    // Null, made by `new`, or owned by others already.
+    explicit IntrusivePtr(T* object) noexcept : object_(object)
+    {
+        if (object_ != nullptr) {
+            object_->owners_.fetch_add(1, std::memory_order_relaxed);
+        }
+    }
+    IntrusivePtr(IntrusivePtr const& other) noexcept : IntrusivePtr(other.object_) {}
+    IntrusivePtr(IntrusivePtr&& other) noexcept : object_(std::exchange(other.object_, nullptr)) {}
+    IntrusivePtr& operator=(IntrusivePtr other) noexcept
+    {
+        std::swap(object_, other.object_);
+        return *this;
+    }
+    ~IntrusivePtr()
+    {
+        if (object_ != nullptr && object_->owners_.fetch_sub(1, std::memory_order_acq_rel) == 1) {
+            delete static_cast<RefCounted*>(object_);
+        }
+    }
+
+    T& operator*() const noexcept { return *object_; }
+    T* operator->() const noexcept { return object_; }
+    friend bool operator==(IntrusivePtr const&, IntrusivePtr const&) = default;
+
+private:
+    T* object_ = nullptr;
+};
+
+} // namespace janus::detail
