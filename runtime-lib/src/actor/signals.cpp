@@ -16,6 +16,7 @@
 #include "actor/signal_body.hpp"
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
+#include "message/end_marker.hpp"
 #include "message/in_place.hpp"
 #include "message/receiving.hpp"
 #include "message/runtime.hpp"
@@ -89,7 +90,7 @@ Turn linked_exit(Cell& cell, Signal& signal)
         return Turn::goes_on;
     }
     if (extras.traps_exits) {
-        extras.postponed.push_back({signal.pid, signal.reason, nullptr, signal.marker});
+        extras.postponed.push_back({signal.pid, signal.reason, nullptr, post_own_end_marker(cell)});
         return Turn::goes_on;
     }
     if (!signal.reason.is_abnormal()) {
@@ -116,6 +117,10 @@ void marker_reached(Cell& cell, std::uint64_t marker)
         auto const notice = std::ranges::find(notices, marker, &Extras::Notice::marker);
         if (notice != notices.end()) {
             notice->marker = 0;
+            // A handler that runs now goes on to no further message.
+            if (cell.messages_left.load(std::memory_order_relaxed) > 1) {
+                cell.messages_left.store(1, std::memory_order_relaxed);
+            }
         }
     }
 }

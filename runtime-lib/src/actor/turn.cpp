@@ -177,6 +177,22 @@ Turn give_way(Cell& cell)
     return Turn::goes_on;
 }
 
+Turn resume(Cell& cell)
+{
+    std::exchange(cell.next, {}).resume();
+    if (!cell.next && cell.root.done()) [[unlikely]] {
+        return root_ended(cell);
+    }
+    return Turn::goes_on;
+}
+
+// Looking for a message drops the end markers before it, and each leaves a signal.
+bool has_reached_end_marker(Cell& cell) noexcept
+{
+    has_message(cell);
+    return cell.signals.load(std::memory_order_relaxed) != nullptr;
+}
+
 // The behaviour waits: go on if what it waits for is there.
 Turn wait_step(Cell& cell)
 {
@@ -197,6 +213,9 @@ Turn wait_step(Cell& cell)
         }
         if (extras.patience != nullptr && gives_up_waiting(cell, extras)) {
             cell.waiter = nullptr;
+            return Turn::goes_on;
+        }
+        if (waiter.receives && !extras.postponed.empty() && has_reached_end_marker(cell)) {
             return Turn::goes_on;
         }
         Turn outcome = Turn::goes_on;
@@ -233,23 +252,15 @@ Turn wait_step(Cell& cell)
         return park_or_go_on(cell, waiter.receives);
     }
     if (waiter.receives && cell.signals.load(std::memory_order_relaxed) != nullptr) [[unlikely]] {
-        return Turn::goes_on; // an end marker may have lain before the message
+        return Turn::goes_on; // an end marker may have come just now
     }
     if (cell.messages_left.load(std::memory_order_relaxed) == 0) {
         requeue(cell);
         return Turn::over;
     }
+    // At once: a signal in between could drop the message that was found.
     cell.waiter = nullptr;
-    return Turn::goes_on;
-}
-
-Turn resume(Cell& cell)
-{
-    std::exchange(cell.next, {}).resume();
-    if (!cell.next && cell.root.done()) [[unlikely]] {
-        return root_ended(cell);
-    }
-    return Turn::goes_on;
+    return resume(cell);
 }
 
 Turn step_asleep(Cell& cell, Activation& grain)

@@ -59,7 +59,8 @@ Delivery when_full(ActorKind const& kind, Level level, Limit limit) noexcept
 }
 
 // What comes to a long mailbox has left the caches, or lies in another core's, when it is fetched.
-[[gnu::always_inline]] inline void point_far_ahead(Cell const& cell, Envelope& envelope, Level level) noexcept
+[[gnu::always_inline]] inline void point_far_ahead(Cell const& cell, Envelope& envelope,
+                                                   Level level) noexcept
 {
     thread_local constinit std::array<RecentEnvelopes, 64> sent{};
     auto& recent = sent[reinterpret_cast<std::uintptr_t>(&cell) / sizeof(Cell) % sent.size()];

@@ -48,6 +48,13 @@ void post_behind(Address mailbox, Address watcher, std::unique_ptr<Signal> signa
     post_unlimited(mailbox, envelope);
 }
 
+std::unique_ptr<Signal> new_reached(Cell const& watcher)
+{
+    auto reached = std::make_unique<Signal>(Signal::Kind::reached);
+    reached->marker = watcher.runtime->new_monitor();
+    return reached;
+}
+
 // Supervisors, sockets and peers take no messages, and who is parked in `receive` has none.
 bool may_have_messages(Address actor) noexcept
 {
@@ -58,19 +65,28 @@ bool may_have_messages(Address actor) noexcept
 
 } // namespace
 
-void post_with_end_marker(Address to, std::unique_ptr<Signal> signal) noexcept
+void post_down(Address watcher, std::unique_ptr<Signal> down) noexcept
 {
-    if (is_elsewhere(to) && to.is_grain()) {
+    if (is_elsewhere(watcher) && watcher.is_grain()) {
         // Its messages wait in its cell on this node until the way is known.
-        return post_behind(present_address(to), to, std::move(signal));
+        return post_behind(present_address(watcher), watcher, std::move(down));
     }
-    if (!may_have_messages(to)) {
-        return post_signal(to, std::move(signal));
+    if (!may_have_messages(watcher)) {
+        return post_signal(watcher, std::move(down));
     }
-    auto reached = std::make_unique<Signal>(Signal::Kind::reached);
-    reached->marker = signal->marker = to.cell->runtime->new_monitor();
-    post_signal(to, std::move(signal));
-    post_behind(to, to, std::move(reached));
+    std::unique_ptr<Signal> reached = new_reached(*watcher.cell);
+    down->marker = reached->marker;
+    post_signal(watcher, std::move(down));
+    post_behind(watcher, watcher, std::move(reached));
+    wake(*watcher.cell); // one that waits for room elsewhere is not woken by messages
+}
+
+std::uint64_t post_own_end_marker(Cell& watcher) noexcept
+{
+    std::unique_ptr<Signal> reached = new_reached(watcher);
+    std::uint64_t const number = reached->marker;
+    post_behind(address_of(watcher), address_of(watcher), std::move(reached));
+    return number;
 }
 
 } // namespace janus::detail

@@ -1,8 +1,9 @@
 #pragma once
 // End marker: the place in a watcher's mailbox at which another actor ended. The signal that says
-// so overtakes messages, as a link must act at once; but the watcher is told only at the marker:
-// after all that the other has sent, and before all that its next incarnation sends. Any thread.
+// so overtakes messages, but the watcher is told only at the marker. When that leaves the mailbox,
+// in whichever way, the watcher gets the signal `reached` with its number. Any thread.
 
+#include <cstdint>
 #include <memory>
 
 #include <janus/detail/message/address.hpp>
@@ -11,8 +12,9 @@
 
 namespace janus::detail {
 
-// Posts a `down` or `exit`. If it names a marker, `reached` follows when that leaves the mailbox,
-// in whichever way.
-void post_with_end_marker(Address to, std::unique_ptr<Signal> signal) noexcept;
+// By who has ended: so the marker also lies before all that its next incarnation sends.
+void post_down(Address watcher, std::unique_ptr<Signal> down) noexcept;
+// By the watcher itself, in its turn. Returns the marker's number.
+std::uint64_t post_own_end_marker(Cell& watcher) noexcept;
 
 } // namespace janus::detail

@@ -38,8 +38,7 @@ void post_signal_about(Address to, Signal::Kind kind, Address actor, std::uint64
     signal->pid = pid_of(actor);
     signal->monitor = monitor;
     signal->reason = std::move(reason);
-    bool const has_ended = kind == Signal::Kind::down || kind == Signal::Kind::exit;
-    has_ended ? post_with_end_marker(to, std::move(signal)) : post_signal(to, std::move(signal));
+    (kind == Signal::Kind::down ? post_down : post_signal)(to, std::move(signal));
 }
 
 void post_call(Address to, std::shared_ptr<Call> work) noexcept

@@ -45,7 +45,7 @@ struct Signal : Pooled {
     Address from;
     Pid pid;
     std::uint64_t monitor = 0; // which one it is about
-    std::uint64_t marker = 0;  // of `down`, `exit` and `reached`; 0 is none
+    std::uint64_t marker = 0;  // of `down` and `reached`; 0 is none
     std::int64_t due = 0;      // of `halt` and `hurry`: when the actor is ended anyhow
     ExitReason reason;
     std::shared_ptr<Call> work; // what `start` and `call` do

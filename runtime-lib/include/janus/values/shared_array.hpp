@@ -217,9 +217,9 @@ private:
             throw std::length_error("list too long");
         }
         std::size_t const bytes = offset + capacity * sizeof(T);
-        char* const memory = static_cast<char*>(
-            is_over_aligned ? ::operator new (bytes, std::align_val_t{alignment})
-                            : ::operator new(bytes));
+        char* const memory =
+            static_cast<char*>(is_over_aligned ? ::operator new (bytes, std::align_val_t{alignment})
+                                               : ::operator new(bytes));
         ::new (memory) Header;
         return reinterpret_cast<T*>(memory + offset);
     }
