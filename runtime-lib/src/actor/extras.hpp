@@ -5,6 +5,7 @@
 #include <coroutine>
 #include <exception>
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <vector>
@@ -81,10 +82,10 @@ struct Extras : Pooled {
         Pid pid;
         ExitReason reason;
         DownHandler handler;
-        std::uint64_t marker = 0; // it also waits for the messages before this end marker
     };
-    std::vector<Notice> postponed;
-    Notice noticing;     // being told
+    std::list<Notice> postponed;
+    std::map<std::uint64_t, Notice> behind_markers; // not due yet; by the end marker's number
+    Notice noticing;                                // being told
     Address full_target; // overfilled by the last message; wait for room before the next
 
     std::uint64_t incarnation = 0; // counts those that have ended
@@ -109,19 +110,9 @@ inline bool comes_back(Cell const& cell) noexcept
            (cell.extras->grain != nullptr || cell.extras->supervisor.cell != nullptr);
 }
 
-// The first that may be told now, or the end.
-inline auto due_notice(Extras& extras) noexcept
+inline bool has_notices(Extras const& extras) noexcept
 {
-    auto notice = extras.postponed.begin();
-    while (notice != extras.postponed.end() && notice->marker != 0) {
-        ++notice;
-    }
-    return notice;
-}
-
-inline bool has_due_notice(Extras& extras) noexcept
-{
-    return due_notice(extras) != extras.postponed.end();
+    return !extras.postponed.empty() || !extras.behind_markers.empty();
 }
 
 inline bool is_interleaved(Extras const& extras) noexcept

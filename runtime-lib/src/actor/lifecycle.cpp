@@ -142,6 +142,7 @@ void give_up_watching(Cell& cell)
         post_signal_about(watched.target, Signal::Kind::demonitor, address_of(cell), number);
     }
     extras.postponed.clear();
+    extras.behind_markers.clear();
     extras.timers.cancel();
     for (Envelope* const envelope : std::exchange(extras.called_back, {})) {
         drop_silently(envelope, actor_crashed);
@@ -289,9 +290,8 @@ Turn deliver_down(Cell& cell)
 {
     Extras& extras = *cell.extras;
     // The handler stays until the next notice: a coroutine of its own refers to it.
-    auto const due = due_notice(extras);
-    extras.noticing = std::move(*due);
-    extras.postponed.erase(due);
+    extras.noticing = std::move(extras.postponed.front());
+    extras.postponed.pop_front();
     Extras::Notice const& notice = extras.noticing;
     try {
         Behaviour hook = notice.handler ? notice.handler(notice.pid, notice.reason)

@@ -33,6 +33,8 @@ void demonitor_address(Address address)
     }
     std::erase_if(extras.postponed,
                   [&](Extras::Notice const& notice) { return notice.pid == pid_of(address); });
+    std::erase_if(extras.behind_markers,
+                  [&](auto const& notice) { return notice.second.pid == pid_of(address); });
 }
 
 void trap_exits_here(bool on)

@@ -90,7 +90,7 @@ Turn linked_exit(Cell& cell, Signal& signal)
         return Turn::goes_on;
     }
     if (extras.traps_exits) {
-        extras.postponed.push_back({signal.pid, signal.reason, nullptr, post_own_end_marker(cell)});
+        extras.behind_markers[post_own_end_marker(cell)] = {signal.pid, signal.reason, nullptr};
         return Turn::goes_on;
     }
     if (!signal.reason.is_abnormal()) {
@@ -105,22 +105,22 @@ void monitored_ended(Cell& cell, Signal& signal)
     Extras& extras = extras_of(cell);
     auto found = extras.watching.extract(signal.monitor);
     if (!found.empty()) {
-        extras.postponed.push_back({signal.pid, std::move(signal.reason),
-                                    std::move(found.mapped().handler), signal.marker});
+        Extras::Notice& notice = signal.marker == 0 ? extras.postponed.emplace_back()
+                                                    : extras.behind_markers[signal.marker];
+        notice = {signal.pid, std::move(signal.reason), std::move(found.mapped().handler)};
     }
 }
 
 void marker_reached(Cell& cell, std::uint64_t marker)
 {
-    if (cell.extras != nullptr) {
-        auto& notices = cell.extras->postponed;
-        auto const notice = std::ranges::find(notices, marker, &Extras::Notice::marker);
-        if (notice != notices.end()) {
-            notice->marker = 0;
-            // A handler that runs now goes on to no further message.
-            if (cell.messages_left.load(std::memory_order_relaxed) > 1) {
-                cell.messages_left.store(1, std::memory_order_relaxed);
-            }
+    if (cell.extras == nullptr) {
+        return;
+    }
+    if (auto const due = cell.extras->behind_markers.extract(marker)) {
+        cell.extras->postponed.push_back(std::move(due.mapped()));
+        // A handler that runs now goes on to no further message.
+        if (cell.messages_left.load(std::memory_order_relaxed) > 1) {
+            cell.messages_left.store(1, std::memory_order_relaxed);
         }
     }
 }

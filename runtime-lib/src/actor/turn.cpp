@@ -186,6 +186,26 @@ Turn resume(Cell& cell)
     return Turn::goes_on;
 }
 
+[[gnu::always_inline]] inline Turn resume_if_ready(Cell& cell, Waiter const& waiter, Phase phase)
+{
+    if (!(waiter.ready == nullptr ? has_message(cell) : waiter.ready(waiter))) {
+        if (waiter.receives && phase == Phase::draining) {
+            return begin_stop(cell);
+        }
+        return park_or_go_on(cell, waiter.receives);
+    }
+    if (waiter.receives && cell.signals.load(std::memory_order_relaxed) != nullptr) [[unlikely]] {
+        return Turn::goes_on; // an end marker may have come just now
+    }
+    if (cell.messages_left.load(std::memory_order_relaxed) == 0) {
+        requeue(cell);
+        return Turn::over;
+    }
+    // At once: a signal in between could drop the message that was found.
+    cell.waiter = nullptr;
+    return resume(cell);
+}
+
 // Looking for a message drops the end markers before it, and each leaves a signal.
 bool has_reached_end_marker(Cell& cell) noexcept
 {
@@ -215,7 +235,7 @@ Turn wait_step(Cell& cell)
             cell.waiter = nullptr;
             return Turn::goes_on;
         }
-        if (waiter.receives && !extras.postponed.empty() && has_reached_end_marker(cell)) {
+        if (waiter.receives && !extras.behind_markers.empty() && has_reached_end_marker(cell)) {
             return Turn::goes_on;
         }
         Turn outcome = Turn::goes_on;
@@ -235,7 +255,7 @@ Turn wait_step(Cell& cell)
         if (late && phase != Phase::running && phase != Phase::halting) {
             return end_incarnation(cell, extras.exit_reason);
         }
-        if (waiter.receives && phase == Phase::running && has_due_notice(extras)) {
+        if (waiter.receives && phase == Phase::running && !extras.postponed.empty()) {
             return deliver_down(cell);
         }
         if (waiter.receives && extras.full_target.cell != nullptr) {
@@ -245,22 +265,7 @@ Turn wait_step(Cell& cell)
             extras.full_target = {};
         }
     }
-    if (!(waiter.ready == nullptr ? has_message(cell) : waiter.ready(waiter))) {
-        if (waiter.receives && phase == Phase::draining) {
-            return begin_stop(cell);
-        }
-        return park_or_go_on(cell, waiter.receives);
-    }
-    if (waiter.receives && cell.signals.load(std::memory_order_relaxed) != nullptr) [[unlikely]] {
-        return Turn::goes_on; // an end marker may have come just now
-    }
-    if (cell.messages_left.load(std::memory_order_relaxed) == 0) {
-        requeue(cell);
-        return Turn::over;
-    }
-    // At once: a signal in between could drop the message that was found.
-    cell.waiter = nullptr;
-    return resume(cell);
+    return resume_if_ready(cell, waiter, phase);
 }
 
 Turn step_asleep(Cell& cell, Activation& grain)

@@ -211,7 +211,7 @@ GrainActivation::Step GrainActivation::settle_receive()
 {
     Moment const moment = moment_in_receive();
     settle_message(moment);
-    if (route_ && moment == Moment::at_rest && cell_.extras->postponed.empty() &&
+    if (route_ && moment == Moment::at_rest && !has_notices(*cell_.extras) &&
         cell_.phase.load(std::memory_order_relaxed) == Phase::running && route_->must_leave()) {
         now_->reason = DeactivationReason::migrating;
         return commit_is_open() ? Step::wait : Step::sleep;

@@ -23,7 +23,7 @@ void end_of_idle_time(WheelEntry& timer) noexcept
 bool is_unattached(Extras const& extras)
 {
     return extras.monitors.empty() && extras.watching.empty() && extras.links.empty() &&
-           extras.postponed.empty() && extras.called_back.empty() && extras.timers.are_over() &&
+           !has_notices(extras) && extras.called_back.empty() && extras.timers.are_over() &&
            extras.full_target.cell == nullptr && !extras.traps_exits && !extras.awaits_token &&
            !extras.stop_requested && !extras.patience && !extras.crashes && !extras.loose_tasks &&
            !extras.strand && extras.rounds == 0;
