@@ -34,7 +34,7 @@ public:
             operations_ = std::span(many_.get(), sizeof...(cases));
         }
         [[maybe_unused]] int index = 0;
-        ((operations_[index] = &cases.operation, cases.operation.index = index++), ...);
+        ((operations_.data()[index] = &cases.operation, cases.operation.index = index++), ...);
     }
     Selecting(Selecting const&) = delete;
     Selecting& operator=(Selecting const&) = delete;
