@@ -7,6 +7,7 @@
 #include <janus/detail/message/envelope.hpp>
 
 #include "message/delivery.hpp"
+#include "message/marker.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 
@@ -14,9 +15,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr PayloadOperations no_payload{[](void*) noexcept {}, sizeof(Envelope), 0,
-                                       "the end of another",
-                                       [](void const*) noexcept { return std::string_view(); }};
+constexpr PayloadOperations no_payload = marker_operations("the end of another");
 
 // It travels as a message that was taken back. Mailboxes drop those anyway, so no other message
 // pays for it.

@@ -8,6 +8,7 @@
 
 #include "message/dead_letter.hpp"
 #include "message/inbox_level.hpp"
+#include "message/marker.hpp"
 #include "message/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
@@ -40,9 +41,8 @@ struct Surplus {
     }
 };
 
-constexpr PayloadOperations surplus_marker{[](void*) noexcept {}, payload_offset<Surplus>,
-                                           sizeof(Surplus), "surplus",
-                                           [](void const*) noexcept { return std::string_view(); }};
+constexpr PayloadOperations surplus_marker =
+    marker_operations("surplus", payload_offset<Surplus>, sizeof(Surplus));
 
 Surplus& surplus_of(Envelope* marker) noexcept
 {
