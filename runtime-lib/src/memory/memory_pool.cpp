@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "memory/memory_region.hpp"
+#include "memory/prefetch.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {
@@ -187,7 +188,7 @@ void* allocate_small(std::size_t index)
         return refill_and_take(index);
     }
     void** const taken = --stock.top;
-    __builtin_prefetch(taken[-static_cast<std::ptrdiff_t>(ahead)], 1);
+    prefetch_for_write(taken[-static_cast<std::ptrdiff_t>(ahead)]);
     return *taken;
 }
 

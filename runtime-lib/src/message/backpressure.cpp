@@ -21,9 +21,12 @@ bool is_waited_for(Cell const& cell) noexcept
 bool is_half_empty(Cell const& cell) noexcept
 {
     MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
-    Level const level = inbox_level(cell.inbox.load(std::memory_order_acquire)) +
-                        cell.backlog.load(std::memory_order_relaxed);
-    return messages_of(level) <= limits.messages / 2 && weight_of(level) <= limits.weight / 2;
+    auto const is_low = [&limits](Level level) {
+        return messages_of(level) <= limits.messages / 2 && weight_of(level) <= limits.weight / 2;
+    };
+    // The newest envelope lies in its sender's cache, so it is read only if it matters.
+    Level const taken = cell.backlog.load(std::memory_order_relaxed);
+    return is_low(taken) && is_low(taken + inbox_level(cell.inbox.load(std::memory_order_acquire)));
 }
 
 } // namespace

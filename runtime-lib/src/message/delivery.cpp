@@ -8,6 +8,7 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/mailbox.hpp>
 
+#include "memory/prefetch.hpp"
 #include "message/backpressure.hpp"
 #include "message/call_chain.hpp"
 #include "message/dead_letter.hpp"
@@ -179,6 +180,7 @@ enum class Plainly : std::uint8_t { not_at_all, delivered, delivered_to_few, del
         return Plainly::not_at_all;
     }
     Cell& cell = *to.cell;
+    prefetch_for_write(&cell.inbox);
     if (cell.generation.load(std::memory_order_relaxed) != to.generation) [[unlikely]] {
         return Plainly::not_at_all;
     }

@@ -8,12 +8,14 @@
 #include <janus/detail/message/envelope.hpp>
 #include <janus/mailbox.hpp>
 
+#include "memory/prefetch.hpp"
 #include "message/actor_life.hpp"
 #include "message/backpressure.hpp"
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
 #include "message/in_place.hpp"
 #include "message/inbox_level.hpp"
+#include "message/marker.hpp"
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
 #include "message/surplus.hpp"
@@ -22,8 +24,7 @@
 
 namespace janus::detail {
 
-PayloadOperations const stop_marker{[](void*) noexcept {}, sizeof(Envelope), 0, "stop",
-                                    [](void const*) noexcept { return std::string_view(); }};
+constinit PayloadOperations const stop_marker = marker_operations("stop");
 
 namespace {
 
@@ -39,8 +40,8 @@ void count_left(Cell& cell, Envelope const& envelope) noexcept
 // handled. Null is allowed, and what is no envelope any more.
 inline void fetch_soon(Envelope const* envelope) noexcept
 {
-    __builtin_prefetch(envelope);
-    __builtin_prefetch(reinterpret_cast<void*>(reinterpret_cast<std::uintptr_t>(envelope) + 64));
+    prefetch_for_write(envelope);
+    prefetch_for_write(reinterpret_cast<void*>(reinterpret_cast<std::uintptr_t>(envelope) + 64));
 }
 
 // An envelope of another generation: a surplus, or sent to the actor that lived in this cell
