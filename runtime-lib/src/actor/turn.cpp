@@ -152,11 +152,23 @@ bool nobody_wants_request(Cell& cell) noexcept
     return slot->is_abandoned();
 }
 
+// Then its turns have exactly so many rounds.
+bool has_own_limit(Cell const& cell) noexcept
+{
+    return cell.kind.load(std::memory_order_relaxed)->has_own_rounds ||
+           (cell.extras != nullptr && cell.extras->rounds != 0);
+}
+
 // In the middle of a message. No wait: nothing is stored or sent, no task of the actor goes on.
 Turn give_way(Cell& cell)
 {
-    if (!cell.waiter->ready(*cell.waiter)) {
-        Current& now = this_thread();
+    Current& now = this_thread();
+    bool const is_sliced = now.worker != nullptr && !has_own_limit(cell);
+    if (cell.waiter->ready(*cell.waiter)) {
+        if (is_sliced) {
+            now.worker->begin_slice();
+        }
+    } else if (!is_sliced || !now.worker->extend_slice(cell)) {
         if (now.strand != nullptr) [[unlikely]] {
             Strand* const strand = std::exchange(now.strand, nullptr);
             strand->reserve_for(cell);

@@ -102,6 +102,20 @@ Runnable* Worker::pick() noexcept
     return scheduler->pop_shared();
 }
 
+void Worker::begin_slice() noexcept
+{
+    slice.begin(picks.load(std::memory_order_relaxed), scheduler->elapsed_nanoseconds());
+}
+
+bool Worker::extend_slice(Runnable& runnable) noexcept
+{
+    if (!slice.extend(picks.load(std::memory_order_relaxed), scheduler->elapsed_nanoseconds())) {
+        return false;
+    }
+    runnable.rounds_left.store(TimeSlice::more_rounds, std::memory_order_relaxed);
+    return true;
+}
+
 void Worker::look_at_clock() noexcept
 {
     if (put_off_count.load(std::memory_order_relaxed) > 0) {

@@ -13,6 +13,7 @@
 #include <janus/detail/scheduler/runnable.hpp>
 
 #include "scheduler/steal_trial.hpp"
+#include "scheduler/time_slice.hpp"
 #include "scheduler/timer_wheel.hpp"
 #include "seams/lock.hpp"
 
@@ -54,6 +55,7 @@ struct alignas(128) Worker {
     Lock taking;
     std::uint64_t dice = 0; // for fair choices in its turns
     TimerWheel timers;
+    TimeSlice slice;
     alignas(128) std::atomic<std::uint32_t> head{0};
     alignas(128) std::atomic<std::uint32_t> tail{0};
     std::array<std::atomic<Runnable*>, ring_size> ring{};
@@ -69,7 +71,11 @@ struct alignas(128) Worker {
         messages.store(messages.load(std::memory_order_relaxed) + more, std::memory_order_relaxed);
     }
 
-    // The running actor has used up its rounds. Only on its own thread.
+    // The running actor goes on with a loop that gave way. Only on its own thread, as the next two.
+    void begin_slice() noexcept;
+    // It has used up its rounds. True: it has got more.
+    bool extend_slice(Runnable& runnable) noexcept;
+    // It gives way.
     void preempt() noexcept
     {
         others_first.store(true, std::memory_order_relaxed);

@@ -23,6 +23,7 @@ struct ActorKind {
     std::string_view name;
     MailboxLimits limits;
     std::uint16_t rounds = rounds_of(default_reductions); // of loops, in one turn
+    bool has_own_rounds = false;                          // by `@reductions`
     // The name of the message with the number in `Cell::handled`; null if it has none.
     std::string (*message_name)(std::uint8_t number) = nullptr;
     // `PeerMsg.Get`: messages that may be handled while another one waits (`@reentrant`).
@@ -44,9 +45,15 @@ template <class T> constexpr MailboxOptions mailbox_of()
     }
 }
 
+template <class T>
+concept HasReductions = requires
+{
+    actor_traits<T>::reductions;
+};
+
 template <class T> constexpr std::uint16_t rounds_of_actor()
 {
-    if constexpr (requires { actor_traits<T>::reductions; }) {
+    if constexpr (HasReductions<T>) {
         return rounds_of(actor_traits<T>::reductions);
     } else {
         return rounds_of(default_reductions);
@@ -84,11 +91,15 @@ template <class T> constexpr std::span<std::string_view const> reentrant_message
 }
 
 template <class T>
-inline constexpr ActorKind actor_kind{
-    actor_traits<T>::name,   MailboxLimits(mailbox_of<T>()),
-    rounds_of_actor<T>(),    &name_of_number<typename actor_traits<T>::message>,
-    reentrant_messages<T>(), pledge_of<T>(),
-    SharesVariables<T>,      &ProtocolsOf<typename actor_traits<T>::message>::list};
+inline constexpr ActorKind actor_kind{actor_traits<T>::name,
+                                      MailboxLimits(mailbox_of<T>()),
+                                      rounds_of_actor<T>(),
+                                      HasReductions<T>,
+                                      &name_of_number<typename actor_traits<T>::message>,
+                                      reentrant_messages<T>(),
+                                      pledge_of<T>(),
+                                      SharesVariables<T>,
+                                      &ProtocolsOf<typename actor_traits<T>::message>::list};
 
 inline Protocols protocols_of(ActorKind const& kind)
 {
