@@ -30,6 +30,13 @@ function(janus_keep_tools_out out_dir)
     CONTENT "Checks: '-*,misc-definitions-in-headers'\n" @ONLY)
 endfunction()
 
+# Janus has no `inline`, and its checks make a small function look large. So all of them get the
+# limit that g++ has for functions declared so.
+function(janus_inline_small_functions)
+  set_property(SOURCE ${ARGN} APPEND PROPERTY COMPILE_OPTIONS
+    $<$<CXX_COMPILER_ID:GNU>:--param=max-inline-insns-auto=70>)
+endfunction()
+
 # Reading the runtime's headers is half of what a module costs. Called at the end of the directory,
 # when the target has its other sources, which stay as they are, and perhaps a header of its own.
 function(janus_precompile_for_generated target)
@@ -44,6 +51,9 @@ function(janus_precompile_for_generated target)
   set_property(SOURCE ${others} PROPERTY SKIP_PRECOMPILE_HEADERS ON)
   target_precompile_headers("${target}" PRIVATE
     "$<$<COMPILE_LANGUAGE:CXX>:<janus/actor.hpp$<ANGLE-R>>")
+  # g++ 12 silently optimises a file with the options of its precompiled header.
+  janus_inline_small_functions(
+    "${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/cmake_pch.hxx.cxx")
 endfunction()
 
 function(janus_add_sources target)
@@ -139,6 +149,7 @@ ${target}_janus_generate.dir/compiler_depend.internal")
   # An actor need not use its parameters.
   set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
     $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-private-field>)
+  janus_inline_small_functions(${units})
   if(arg_RELATIVE_PATHS)
     # The compiler calls both folders `.`, the debugger's own; where one is in the other, the last
     # that fits counts.

@@ -6,7 +6,8 @@ set -eu
 
 build="$WORK/consumer-$(echo "$GENERATOR" | tr -c "A-Za-z0-9\n" _)"
 rm -rf "$build"
-configure_project "$TEST_FOLDER/consumer" "$build" "-DJanus_ROOT=$STAGING"
+configure_project "$TEST_FOLDER/consumer" "$build" "-DJanus_ROOT=$STAGING" \
+    -DCMAKE_EXPORT_COMPILE_COMMANDS=ON
 "$CMAKE" --build "$build"
 "$CMAKE" --build "$build" --target all_verify_interface_header_sets
 
@@ -19,6 +20,14 @@ for file in chat/room.jan.hpp chat/room.jan.cpp chat/room.jan.d chat/room.jan.st
     .clang-format .clang-tidy; do
     test -f "$generated/$file" || expect "generated file" "$file" "missing"
 done
+
+# g++ takes the limit for inlining from the precompiled header, so both must have the same.
+limit_of() { # FILE
+    grep "\"command\".*chat_protocol.dir.* -c .*$1" "$build/compile_commands.json" |
+        sed 's/.*max-inline-insns-auto=\([0-9]*\).*/\1/; t; s/.*/none/' | sort -u
+}
+test -n "$(limit_of room.jan.cpp)" || expect "command" "room.jan.cpp" "missing"
+expect "limit for inlining" "$(limit_of room.jan.cpp)" "$(limit_of cmake_pch.hxx.cxx)"
 
 # RELATIVE_PATHS: what is built does not tell where.
 expect "#line" '"app.jan"' "$(sed -n 's/^#line [0-9]* \(.*app.jan"\)$/\1/p' \

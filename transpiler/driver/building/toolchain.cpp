@@ -175,6 +175,9 @@ void identify(Toolchain& toolchain)
     toolchain.is_clang = compiler.filename().string().starts_with("clang");
     if (toolchain.mode == BuildMode::quick && !toolchain.is_clang)
         toolchain.compile_flags.emplace_back("-ffold-simple-inlines"); // std::move is no call
+    if (toolchain.mode == BuildMode::release && !toolchain.is_clang)   // as janus_add_sources does
+        toolchain.compile_flags.insert(toolchain.compile_flags.begin(),
+                                       "--param=max-inline-insns-auto=70");
     for (std::string const& flag : toolchain.compile_flags)
         hash.add(flag);
     for (fs::path const& folder : toolchain.include_folders)
