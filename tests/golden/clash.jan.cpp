@@ -106,6 +106,7 @@ janus::Task<> clash::on_Clash3(janus::List<Clash2> xs, janus::HashMap<janus::Str
          strips.remain();) {
         co_await turn;
         janus::outlined([&]() {
+            JANUS_UNROLLED
             for (Clash2 const& x : strips.next()) {
                 message = janus::add(message, x.clash);
             }

@@ -197,6 +197,7 @@ std::int64_t grid()
             janus::Hoisted cells_i{cells, i};
             bool const proved = cells_i.has_all(janus::range_until<std::int64_t>(0, 3));
             janus::versioned(proved, [&](bool in_bounds) {
+                JANUS_UNROLLED
                 for (std::int64_t j = 0; j < 3; ++j) {
                     cells_i.own(j, in_bounds) = janus::multiply(i, j);
                 }

@@ -64,6 +64,7 @@ janus::Task<> Grid::on_Add(janus::List<std::int64_t> row)
                 bool const proved =
                     cells_i.has_all(strips.items()) && row_elements.has_all(strips.items());
                 janus::versioned(proved, [&](bool in_bounds) {
+                    JANUS_UNROLLED
                     for (std::int64_t const j : strips.next()) {
                         cells_i.own(j, in_bounds) =
                             janus::add(cells_i.own(j, in_bounds), row_elements.at(j, in_bounds));
@@ -78,6 +79,7 @@ janus::Task<> Grid::on_Add(janus::List<std::int64_t> row)
         co_await turn;
         janus::outlined([&]() {
             std::int64_t sum_here = sum;
+            JANUS_UNROLLED
             for (std::int64_t const x : strips.next()) {
                 sum_here = janus::add(sum_here, x);
             }

@@ -102,6 +102,8 @@ private:
     void add_kind(Stmt const& statement)
     {
         mark_ = nullptr;
+        if (statement.unrolled)
+            line("JANUS_UNROLLED");
         switch (statement.kind) {
         case StmtKind::expression:
             return wrapped(statement.value, ";");

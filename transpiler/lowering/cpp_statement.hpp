@@ -51,6 +51,7 @@ struct Stmt {
     Expr value;
     bool has_value = false;
     bool braced = false;
+    bool unrolled = false; // a loop
     std::vector<Stmt> first;
     std::vector<Expr> step;
     std::vector<Stmt> body;

@@ -205,6 +205,7 @@ void Body::add_loop(cpp::Stmt made, TightLoop tight)
         outer.body.push_back(give_way());
     }
     made.span = pending_.span;
+    made.unrolled = !tight.strips.empty() || !tight.proofs.empty();
     if (!tight.proofs.empty()) {
         tight.hoists.push_back(cpp::declare("bool const", proved, all_of(std::move(tight.proofs))));
         cpp::Lambda loop{{"&"}, {{"bool", tight.in_bounds}}, {}, false, {std::move(made)}};

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include <janus/values/indexed.hpp>
+#include <janus/values/unrolled.hpp>
 
 namespace janus {
 

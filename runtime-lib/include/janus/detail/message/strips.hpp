@@ -10,6 +10,7 @@
 
 #include <janus/detail/message/fair_turn.hpp>
 #include <janus/values/indexed.hpp>
+#include <janus/values/unrolled.hpp>
 
 namespace janus {
 
