@@ -90,6 +90,15 @@ TEST_CASE("what a blocking function throws comes back to the actor", "[files]")
     CHECK(system.run(thrown_while_blocking) == "from a side thread");
 }
 
+TEST_CASE("an exception does not stay with the job of a side thread", "[files]")
+{
+    auto const thrown = std::make_shared<int>();
+    janus::detail::BlockingCall job([&thrown] { throw thrown; });
+    job.run();
+    CHECK_THROWS_AS(job.take(), std::shared_ptr<int>);
+    CHECK(thrown.use_count() == 1);
+}
+
 TEST_CASE("errors of the operating system have names", "[files]")
 {
     CHECK(IoError::from_errno(ENOENT) == IoError{IoError::NotFound{}});

@@ -74,7 +74,8 @@ public:
     Value take()
     {
         if (failure_) {
-            std::rethrow_exception(failure_);
+            // The side thread may hold the job for longer, and is not to be the one that frees it.
+            std::rethrow_exception(std::exchange(failure_, nullptr));
         }
         return std::move(*value_);
     }
