@@ -99,7 +99,7 @@ template <class F> auto run_on(Runtime& runtime, F function)
         start_function(runtime, run_function<T>(std::move(function), outcome), false);
     bool const ended = wait_for_main(runtime, main, outcome->done);
     if (ended && outcome->failure) {
-        std::rethrow_exception(outcome->failure);
+        std::rethrow_exception(std::exchange(outcome->failure, nullptr));
     }
     if (!ended || !outcome->value) {
         throw_cancelled();
