@@ -132,15 +132,12 @@ std::int64_t request_deadline(Cell const& cell, Duration timeout) noexcept
     return std::min(own, request_slot(cell.request)->deadline);
 }
 
-bool may_put_off_timer(AnswerSlot const& slot, std::int64_t deadline) noexcept
+bool defer_timer(AnswerSlot const& slot, std::int64_t deadline) noexcept
 {
     Cell& cell = *slot.waiter;
     Worker* const worker = this_thread().worker;
-    // A grain may wait for a commit first, and would then not look twice.
-    bool const is_grain = cell.owner.load(std::memory_order_relaxed) == Owner::grain;
-    if (worker == nullptr || is_grain ||
-        (!slot.is_patient &&
-         deadline - cell.runtime->coarse_milliseconds() < long_wait.millis() / 2)) {
+    if (worker == nullptr || (!slot.is_patient && deadline - cell.runtime->coarse_milliseconds() <
+                                                      long_wait.millis() / 2)) {
         return false;
     }
     return worker->put_off_timer(cell);

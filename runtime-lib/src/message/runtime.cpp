@@ -73,7 +73,9 @@ void Runtime::wake_waiting(Runnable* const* first, std::uint32_t count) noexcept
 {
     for (std::uint32_t i = 0; i < count; ++i) {
         Cell& cell = static_cast<Cell&>(*first[i]);
-        if ((cell.inbox.load(std::memory_order_relaxed) & waiting) != 0) {
+        // A cell that is not parked needs the wake-up too: if its thread was preempted just before
+        // parking, this is the only reminder to arm its timer that it will ever get.
+        if ((cell.inbox.load(std::memory_order_relaxed) & (receiving | notified)) == 0) {
             wake(cell);
         }
     }

@@ -105,8 +105,7 @@ public:
     // At most a few each second are written; none while the system ends.
     void warn(std::string_view line) noexcept;
 
-    // Wakes those that still wait: with a distant deadline they have no timer, see
-    // `Worker::put_off`.
+    /// Wakes the actors that may still be waiting without a timer; see `Worker::put_off`.
     virtual void wake_waiting(Runnable* const* first, std::uint32_t count) noexcept = 0;
     // `Room <5> has been handling ChatMsg.Send`
     virtual std::string describe_turn(Runnable const& runnable) const = 0;

@@ -48,13 +48,17 @@ void Worker::push_elsewhere(Runnable& runnable) noexcept
     scheduler->push_shared(runnable);
 }
 
-// Null also when the worker has been taken over: then there is nothing in it.
 Runnable* Worker::take_lifo() noexcept
 {
-    if (!enter()) [[unlikely]] {
-        come_back();
-        return nullptr;
-    }
+    // An attempt to take the worker over may fail after it has made `enter` fail, and then leaves
+    // the slot as it was.
+    while (!enter())
+        [[unlikely]]
+        {
+            if (!come_back()) {
+                return nullptr;
+            }
+        }
     Runnable* const runnable = std::exchange(lifo, nullptr);
     leave();
     return runnable;
@@ -154,13 +158,12 @@ void Worker::share_ring() noexcept
     }
 }
 
+// This takes the lock instead of calling `enter`, which can fail without anybody else emptying the
+// list. The worker might then go to sleep while actors rely on it.
 void Worker::look_at_put_off() noexcept
 {
-    if (enter()) {
-        std::uint32_t const count = put_off_count.exchange(0, std::memory_order_relaxed);
-        leave();
-        wake_put_off(count);
-    }
+    LockGuard const guard(taking);
+    wake_put_off(put_off_count.exchange(0, std::memory_order_relaxed));
 }
 
 void Worker::wake_put_off(std::uint32_t count) noexcept

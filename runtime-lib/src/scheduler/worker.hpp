@@ -113,7 +113,8 @@ struct alignas(128) Worker {
     Runnable* pick() noexcept;
     // Only what is queued here.
     Runnable* pick_own() noexcept;
-    // False: this worker cannot look after it.
+    /// Promises to wake the actor within a few milliseconds. Returns false if this worker cannot
+    /// promise that, because it has been taken over.
     bool put_off_timer(Runnable& runnable) noexcept
     {
         if (put_off_count.load(std::memory_order_relaxed) == put_off.size()) [[unlikely]] {
@@ -128,6 +129,7 @@ struct alignas(128) Worker {
         leave();
         return true;
     }
+    /// Wakes all actors in `put_off`, which is empty afterwards. Only on the worker's own thread.
     void look_at_put_off() noexcept;
     // Takes half of the other one's ring and returns one of the actors.
     Runnable* steal_from(Worker& victim) noexcept;

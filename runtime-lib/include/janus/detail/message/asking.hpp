@@ -24,9 +24,10 @@ namespace detail {
 // time-out and the deadline of the request the cell is handling.
 std::int64_t request_deadline(Cell const& cell, Duration timeout) noexcept;
 
-// The deadline is distant: the worker will look again before it is near, so the timer need not be
-// armed yet. The usual ask is answered long before.
-bool may_put_off_timer(AnswerSlot const& slot, std::int64_t deadline) noexcept;
+/// Tries to leave the timer of an ask unarmed, because most asks get their reply long before a
+/// distant deadline. Returns true if the worker will instead wake the waiting cell within a few
+/// milliseconds. Call it on the turn of that cell, just before the cell parks.
+bool defer_timer(AnswerSlot const& slot, std::int64_t deadline) noexcept;
 
 bool has_passed(Cell const& cell, std::int64_t deadline) noexcept;
 
@@ -85,12 +86,7 @@ public:
     bool await_ready() const noexcept { return slot_->is_answered(); }
     void await_suspend(std::coroutine_handle<> caller) noexcept
     {
-        detail::Cell& cell = *slot_->waiter;
-        puts_off_ = detail::may_put_off_timer(*slot_, deadline_);
-        if (!puts_off_) {
-            detail::arm(timer_, cell, deadline_);
-        }
-        detail::suspend(cell, caller, *this);
+        detail::suspend(*slot_->waiter, caller, *this);
     }
     Result<T> await_resume()
     {
@@ -118,9 +114,7 @@ private:
         if (self.slot_->is_answered() || self.timer_.fired.load(std::memory_order_acquire)) {
             return true;
         }
-        if (self.puts_off_) [[unlikely]] {
-            self.arm_at_second_look();
-        }
+        self.ensure_wake_up();
         return false;
     }
 
@@ -132,20 +126,25 @@ private:
         }
     }
 
-    void arm_at_second_look() const noexcept
+    // The cell is about to park, so something must wake it by the deadline. The worker's promise
+    // to do so is good for one wake-up only.
+    void ensure_wake_up() const noexcept
     {
-        if (std::exchange(looked_, true)) {
-            puts_off_ = false;
+        if (timer_state_ == TimerState::unset && detail::defer_timer(*slot_, deadline_)) {
+            timer_state_ = TimerState::deferred;
+        } else if (timer_state_ != TimerState::armed) {
+            timer_state_ = TimerState::armed;
             detail::arm(timer_, *slot_->waiter, deadline_);
         }
     }
 
+    enum class TimerState : std::uint8_t { unset, deferred, armed };
+
     detail::AnswerOf<T>* slot_;
     std::int64_t deadline_;
     bool is_request_;
-    // Set by looks at it, which is why they may change.
-    mutable bool puts_off_ = false;
-    mutable bool looked_ = false;
+    // These are mutable because `is_ready` sets the timer.
+    mutable TimerState timer_state_ = TimerState::unset;
     mutable detail::Timer timer_;
 };
 
