@@ -1,7 +1,7 @@
 # Random trouble on real threads: `./dev soak`. The tests contain a short run.
 
 find_package(CLI11 CONFIG REQUIRED)
-add_executable(soak soak.cpp hands.cpp)
+add_executable(soak soak.cpp deadlines.cpp hands.cpp preemptor.cpp)
 janus_own_target(soak)
 target_include_directories(soak PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src"
   "${PROJECT_SOURCE_DIR}/tests/harness")

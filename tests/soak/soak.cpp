@@ -1,7 +1,8 @@
 // soak --seconds N [--seed S]: actors on real threads that are made, crash, stop, ask, are asked,
 // cancelled, linked, monitored and supervised, all at random and all at once. It is run under
-// sanitizers. Every two seconds a new system takes over. Checked are: a round ends, every ask
-// ends, and everybody that is monitored is reported exactly once.
+// sanitizers. Every two seconds a new system takes over. Meanwhile its threads are preempted at
+// random. The test checks that each round ends, that every ask ends by its deadline, and that the
+// end of every monitored actor is reported exactly once.
 
 #include <atomic>
 #include <chrono>
@@ -20,8 +21,10 @@
 
 #include <janus/system.hpp>
 
+#include "deadlines.hpp"
 #include "hands.hpp"
 #include "message/runtime.hpp"
+#include "preemptor.hpp"
 #include "sim/seeded_random.hpp"
 #include "thread_sanitizer.hpp"
 
@@ -267,16 +270,20 @@ std::int64_t run_round(std::uint64_t seed)
     options.store = "memory";
     options.shutdown = janus::milliseconds(500);
     std::int64_t troubles = 0;
+    std::int64_t lost_timeouts = 0;
     {
+        Preemptor const preemptor(seed);
         janus::ActorSystem system{options, seams};
         std::atomic<bool> over{false};
         std::thread outsider([&] { disturb(system, over); });
         troubles = system.run([seed] { return direct_all(seed); });
         over.store(true);
         outsider.join();
+        lost_timeouts = system.run([] { return count_lost_timeouts(janus::seconds(1)); });
         system.stop();
     }
     Tally const& all = tally();
+    check(lost_timeouts == 0, "an ask did not end by its deadline");
     check(all.ends_told == all.audits, "not everybody monitored was reported once");
     check(all.asks_begun >= all.asks_answered + all.asks_failed, "an ask ended twice");
     return troubles;
