@@ -31,7 +31,7 @@ bool is_half_empty(Cell const& cell) noexcept
 
 } // namespace
 
-bool has_capacity(Address address) noexcept
+bool has_capacity(Address address, Level more) noexcept
 {
     Cell const& cell = *address.cell;
     if (is_elsewhere(address)) [[unlikely]] {
@@ -41,7 +41,7 @@ bool has_capacity(Address address) noexcept
     return cell.generation.load(std::memory_order_relaxed) != address.generation ||
            (word & closed) != 0 ||
            !cell.kind.load(std::memory_order_relaxed)
-                ->limits.are_exceeded_by(inbox_level(word) + one_message +
+                ->limits.are_exceeded_by(inbox_level(word) + more +
                                          cell.backlog.load(std::memory_order_relaxed));
 }
 

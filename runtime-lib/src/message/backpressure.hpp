@@ -14,7 +14,7 @@ namespace janus::detail {
 bool pauses_for(Cell const* sender, Address target) noexcept;
 
 // The mailbox can take a message without going over its limit, or nobody is there any more.
-bool has_capacity(Address address) noexcept;
+bool has_capacity(Address address, Level more = one_message) noexcept;
 // True: there is room, or the sender must not wait. False: it is woken when there is some.
 bool capacity_or_wait(Cell& sender, Address target) noexcept;
 // After a plain send that overfilled its target.

@@ -36,8 +36,9 @@ void make_ready(Cell& cell) noexcept
 }
 
 // How a message may exceed the limits: one the runtime owes always, a `send` as the policy says,
-// one that is sent on trial never.
-enum class Limit : std::uint8_t { none, policy, strict };
+// one that is sent on trial never. One that was admitted before a commit is never refused, but it
+// may still push older messages out.
+enum class Limit : std::uint8_t { none, admitted, policy, strict };
 
 // There is no room for the message.
 Delivery when_full(ActorKind const& kind, Level level, Limit limit) noexcept
@@ -52,7 +53,7 @@ Delivery when_full(ActorKind const& kind, Level level, Limit limit) noexcept
         return may_overfill(kind.limits, level) ? Delivery::delivered : Delivery::full;
     case MailboxPolicy::reject:
     case MailboxPolicy::drop_new:
-        return Delivery::full;
+        return limit == Limit::admitted ? Delivery::overfull : Delivery::full;
     case MailboxPolicy::unbounded:
         break;
     }
@@ -210,13 +211,42 @@ bool is_taken(Delivery outcome) noexcept
     return outcome == Delivery::delivered || outcome == Delivery::overfull;
 }
 
+// Returns what would happen to a message that may not exceed the limits, if it were delivered now
+// after the messages that the turn already holds for the same receiver.
+Delivery predict_strict(Address to, Envelope const& envelope, EffectBuffer& effects) noexcept
+{
+    if (is_elsewhere(to)) {
+        return to.cell->runtime->nodes->has_room(to, true) ? Delivery::delivered : Delivery::full;
+    }
+    if (to.is_grain() && to.cell->generation.load(std::memory_order_acquire) != to.generation) {
+        to = present_address(to);
+    }
+    if (to.cell == nullptr || (!to.is_grain() && !is_alive(to))) {
+        return Delivery::dead;
+    }
+    bool const makes_room =
+        to.cell->kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::drop_oldest;
+    return makes_room || has_capacity(to, effects.held_for(to) + level_of(envelope))
+               ? Delivery::delivered
+               : Delivery::full;
+}
+
+Delivery hold(Address to, Envelope* envelope, Limit limit, EffectBuffer& effects) noexcept
+{
+    bool const is_strict = limit == Limit::strict;
+    Delivery const outcome =
+        is_strict ? predict_strict(to, *envelope, effects) : Delivery::delivered;
+    if (outcome == Delivery::delivered) {
+        effects.hold_message(to, envelope, is_strict);
+    }
+    return outcome;
+}
+
 [[gnu::noinline]] Delivery post_with_care(Address to, Envelope* envelope, Limit limit) noexcept
 {
-    if (EffectBuffer* const effects = this_thread().effects) [[unlikely]] {
-        effects->hold_message(to, envelope);
-        return Delivery::delivered;
-    }
-    Delivery const outcome = deliver(to, envelope, limit);
+    EffectBuffer* const effects = this_thread().effects;
+    Delivery const outcome =
+        effects != nullptr ? hold(to, envelope, limit, *effects) : deliver(to, envelope, limit);
     if (!is_taken(outcome)) {
         drop_undelivered(to, envelope, outcome);
     }
@@ -326,6 +356,11 @@ void post_from_turn(Address to, Envelope* envelope) noexcept
 Delivery post_if_capacity(Address to, Envelope* envelope) noexcept
 {
     return post_within(to, envelope, Limit::strict);
+}
+
+void post_admitted(Address to, Envelope* envelope) noexcept
+{
+    post_within(to, envelope, Limit::admitted);
 }
 
 void post_unlimited(Address to, Envelope* envelope) noexcept

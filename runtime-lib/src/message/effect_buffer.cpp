@@ -6,17 +6,45 @@
 #include <janus/detail/scheduler/current.hpp>
 
 #include "message/dead_letter.hpp"
+#include "message/delivery.hpp"
+#include "message/inbox_level.hpp"
 #include "message/recent_receivers.hpp"
 
 namespace janus::detail {
 
-void EffectBuffer::hold_message(Address to, Envelope* envelope)
+void EffectBuffer::hold_message(Address to, Envelope* envelope, bool is_admitted)
 {
     AnswerSlot const* const slot = request_slot(envelope->slot);
     if (receivers != nullptr && (slot == nullptr || !slot->operations->is_request)) {
         receivers->add(to);
     }
-    effects_.push_back(Effect{to, envelope, nullptr});
+    effects_.push_back(Effect{to, envelope, nullptr, is_admitted});
+}
+
+Level EffectBuffer::held_for(Address receiver)
+{
+    if (effects_.empty()) {
+        return 0;
+    }
+    if (!totals_) {
+        totals_ = std::make_unique<Totals>();
+    }
+    // The references to one grain may name different cells.
+    auto const total_of = [this](Address to) -> Level& {
+        return totals_->by_receiver[{to.is_grain() ? nullptr : to.cell, to.generation}];
+    };
+    for (; totals_->counted < effects_.size(); ++totals_->counted) {
+        if (Effect const& effect = effects_[totals_->counted]; effect.envelope != nullptr) {
+            total_of(effect.to) += level_of(*effect.envelope);
+        }
+    }
+    return total_of(receiver);
+}
+
+std::vector<EffectBuffer::Effect> EffectBuffer::take_all() noexcept
+{
+    totals_.reset();
+    return std::exchange(effects_, {});
 }
 
 void EffectBuffer::hold_answer(AnswerSlot& slot)
@@ -34,6 +62,7 @@ bool EffectBuffer::holds_message() const
 
 void EffectBuffer::append(EffectBuffer& other)
 {
+    other.totals_.reset();
     if (effects_.empty()) {
         return effects_.swap(other.effects_);
     }
@@ -44,10 +73,12 @@ void EffectBuffer::append(EffectBuffer& other)
 void EffectBuffer::release() noexcept
 {
     EffectBuffer* const outer = std::exchange(current().effects, nullptr);
-    for (Effect const& effect : std::exchange(effects_, {})) {
+    for (Effect const& effect : take_all()) {
         if (effect.answer != nullptr) {
             publish_answer_now(*effect.answer);
             drop_owner(*effect.answer);
+        } else if (effect.is_admitted) {
+            post_admitted(effect.to, effect.envelope);
         } else {
             post(effect.to, effect.envelope);
         }
@@ -58,7 +89,7 @@ void EffectBuffer::release() noexcept
 void EffectBuffer::drop(AskError const& reason) noexcept
 {
     EffectBuffer* const outer = std::exchange(current().effects, nullptr);
-    for (Effect const& effect : std::exchange(effects_, {})) {
+    for (Effect const& effect : take_all()) {
         if (effect.answer != nullptr) {
             // The stored answer is replaced; nobody has seen it.
             effect.answer->state.store(AnswerSlot::open, std::memory_order_release);

@@ -2,6 +2,9 @@
 // EffectBuffer: the messages and answers of a durable turn, kept until its commit. While
 // `current().effects` names one, everything the turn sends goes here instead of out.
 
+#include <map>
+#include <memory>
+#include <utility>
 #include <vector>
 
 #include <janus/detail/message/address.hpp>
@@ -21,7 +24,11 @@ public:
 
     bool empty() const { return effects_.empty(); }
     bool holds_message() const;
-    void hold_message(Address to, Envelope* envelope);
+    /// Holds a message back. One that `is_admitted` has been promised a place in the mailbox, and
+    /// gets it even if the mailbox fills up before the commit.
+    void hold_message(Address to, Envelope* envelope, bool is_admitted);
+    /// Returns how much the held messages will add to the mailbox of the receiver.
+    Level held_for(Address receiver);
     // The answer is stored in the slot but not yet visible. Keeps the slot alive.
     void hold_answer(AnswerSlot& slot);
     // Takes over what another one holds, behind our own.
@@ -39,9 +46,18 @@ private:
         Address to;
         Envelope* envelope;
         AnswerSlot* answer;
+        bool is_admitted = false;
+    };
+    // Sums for `held_for`, which most turns never need.
+    struct Totals {
+        std::size_t counted = 0; // the length of the prefix of effects_ that is included
+        std::map<std::pair<Cell const*, std::uint32_t>, Level> by_receiver;
     };
 
+    std::vector<Effect> take_all() noexcept;
+
     std::vector<Effect> effects_;
+    std::unique_ptr<Totals> totals_;
 };
 
 } // namespace janus::detail
