@@ -95,6 +95,29 @@ printf 'test "t" do\n    println(nothing)\nend\n' >mistake.jan
 run check mistake.jan
 expect_code 1 'undefined identifier `nothing`'
 
+# An error that the runtime has made is reported at the line of the program that spawned its task.
+cat >door.jan <<'TEXT'
+message DoorMsg { Open(Reply[i64]) }
+actor Door implements DoorMsg do
+    receive do | Open(reply) => panic("stuck") end
+end
+test "an ask as a task" do
+    let door = spawn Door
+    nursery do
+        spawn door.ask(.Open)
+    end
+end
+test "a library function as a task" do
+    nursery do
+        spawn fs.read("no such file")
+    end
+end
+TEXT
+run test door.jan
+for line in 8 13; do
+    grep -q "at door.jan:$line" output || fail "no failure is reported at door.jan:$line"
+done
+
 # For other builds: `emit` and `compile` write the same program.
 run emit --no-line --tests sums.jan
 expect_code 0

@@ -7,6 +7,7 @@
 #include <coroutine>
 #include <cstdint>
 #include <memory>
+#include <source_location>
 #include <utility>
 
 #include <janus/context.hpp>
@@ -42,15 +43,18 @@ class Nursery {
 public:
     explicit Nursery(std::shared_ptr<detail::TaskGroup> group) : group_(std::move(group)) {}
 
-    template <class F> auto spawn(F function) const
+    template <class F>
+    auto spawn(F function, std::source_location where = std::source_location::current()) const
     {
-        return detail::spawn_in_group(std::move(function), group_, false);
+        return detail::spawn_in_group(std::move(function), group_, false, where);
     }
     // For a function that shares variables or an actor's state with its spawner: the two never run
     // at the same time.
-    template <class F> auto spawn_sharing(F function) const
+    template <class F>
+    auto spawn_sharing(F function,
+                       std::source_location where = std::source_location::current()) const
     {
-        return detail::spawn_in_group(std::move(function), group_, true);
+        return detail::spawn_in_group(std::move(function), group_, true, where);
     }
     void cancel() const noexcept;
     bool is_cancelled() const noexcept;

@@ -44,7 +44,7 @@ template <class E, class U> E to_error(U&& from)
     }
 }
 
-[[noreturn]] void panic_unwrap(String const& error_name, std::source_location where);
+[[noreturn]] void panic_unwrap(Error const& error, std::source_location where);
 [[noreturn, gnu::cold]] void panic_no_error(std::source_location where);
 
 // The place of an error that passes `here`: what the runtime made, the program got there. `header`
@@ -164,7 +164,7 @@ private:
     void require(std::source_location at) const
     {
         if (is_error()) [[unlikely]] {
-            detail::panic_unwrap(error_name(error()), at);
+            detail::panic_unwrap(Error(error()), at);
         }
     }
 

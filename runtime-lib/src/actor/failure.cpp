@@ -5,6 +5,7 @@
 #include <janus/values/panic.hpp>
 
 #include "actor/pledge.hpp"
+#include "values/error_text.hpp"
 #include "values/exception_text.hpp"
 #include "values/place_text.hpp"
 
@@ -36,8 +37,7 @@ std::string refusal_text(Error const& refusal)
     if (elsewhere != nullptr) {
         return "it is active in process " + std::to_string(elsewhere->process);
     }
-    std::string const text = refusal.text().to_std();
-    return text.empty() ? refusal.name().to_std() : refusal.name().to_std() + ": " + text;
+    return error_with_details(refusal);
 }
 
 } // namespace
@@ -70,10 +70,7 @@ FailureText describe_failure(std::exception_ptr const& failure)
         return described;
     } catch (EscapedError const& escaped) {
         String const& name = escaped.error().name();
-        std::string text = "error " + name.to_std();
-        if (!escaped.error().text().to_std().empty()) {
-            text += ": " + escaped.error().text().to_std();
-        }
+        std::string const text = "error " + error_with_details(escaped.error());
         return FailureText{ExitReason{ExitReason::error{name}}, escaped.error(),
                            text + at_place(escaped.where())};
     } catch (std::bad_alloc const&) {

@@ -1,6 +1,7 @@
 #include "http/server_connection.hpp"
 
 #include <boost/beast/http/status.hpp>
+#include <fmt/core.h>
 
 #include <janus/encoding.hpp>
 
@@ -130,8 +131,8 @@ private:
         if (must_cancel(current_cell())) {
             throw Cancelled();
         }
-        report_failure(std::current_exception(), serving_->who,
-                       "answering " + method_.to_std() + ' ' + path_.to_std());
+        report_failure(fmt::format("http: the handler of {} {}", method_.view(), path_.view()),
+                       std::current_exception());
     }
 
     static void check(HttpResponse const& response)

@@ -19,7 +19,6 @@ namespace janus::detail {
 struct Serving {
     std::shared_ptr<HttpServer::State> const server;
     HttpHandler const handler;
-    std::string const who = own_name();
     std::atomic<bool> is_over{false};
 };
 

@@ -2,9 +2,10 @@
 
 #include <sys/resource.h>
 
+#include <fmt/core.h>
+
 #include <janus/detail/actor/activation.hpp>
 
-#include "actor/describe_turn.hpp"
 #include "actor/extras.hpp"
 #include "actor/failure.hpp"
 #include "net/flusher.hpp"
@@ -206,17 +207,10 @@ Task<> earlier_turns_stored()
     }
 }
 
-void report_failure(std::exception_ptr const& failure, std::string const& who,
-                    std::string const& doing)
+void report_failure(std::string_view what, std::exception_ptr const& failure)
 {
     current_cell().runtime->log().write(
-        LogLevel::error, "crash: " + who + ": " + describe_failure(failure).text + ", " + doing);
-}
-
-std::string own_name()
-{
-    std::array<char, 200> name{};
-    return std::string(name.data(), describe_actor(name.data(), name.size()));
+        LogLevel::error, fmt::format("{} failed: {}", what, describe_failure(failure).text));
 }
 
 } // namespace janus::detail

@@ -67,10 +67,8 @@ private:
 
 // Other machines must not learn what a grain's earlier turns may yet fail to store.
 Task<> earlier_turns_stored();
-// Of a handler or an accept function, which `who` has given.
-void report_failure(std::exception_ptr const& failure, std::string const& who,
-                    std::string const& doing);
-// `Site <3>`
-std::string own_name();
+/// Logs that a handler or an accept function has failed. `what` is the subject of the sentence,
+/// such as "http: the handler of GET /".
+void report_failure(std::string_view what, std::exception_ptr const& failure);
 
 } // namespace janus::detail

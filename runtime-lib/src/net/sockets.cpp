@@ -1,5 +1,7 @@
 #include <janus/net.hpp>
 
+#include <fmt/core.h>
+
 #include <janus/nursery.hpp>
 
 #include "actor/pledge.hpp"
@@ -41,7 +43,6 @@ struct Listening {
     NetFraming framing;
     std::int64_t max_message;
     SocketSettings settings;
-    std::string who = own_name();
 };
 
 Task<> welcome(std::shared_ptr<Listening const> port, std::shared_ptr<Connection> connection)
@@ -63,8 +64,8 @@ Task<> welcome(std::shared_ptr<Listening const> port, std::shared_ptr<Connection
         co_await opening;
     } catch (Cancelled const&) {
     } catch (...) {
-        report_failure(std::current_exception(), port->who,
-                       "accepting " + connection->address().to_std());
+        report_failure(fmt::format("net: the accept function for {}", connection->address().view()),
+                       std::current_exception());
     }
 }
 

@@ -16,6 +16,7 @@
 #include "program/command_line.hpp"
 #include "program/simulate.hpp"
 #include "store/sqlite/sqlite_connection.hpp"
+#include "values/error_text.hpp"
 #include "values/exception_text.hpp"
 #include "values/place_text.hpp"
 
@@ -30,6 +31,9 @@ void report(std::exception_ptr const& failure)
         std::rethrow_exception(failure);
     } catch (EscapedError const& escaped) {
         eprintln("Uncaught error '", escaped.error().name(), "'", at_place(escaped.where()));
+        if (std::string const details = error_details(escaped.error()); !details.empty()) {
+            eprintln("  ", details);
+        }
     } catch (Panic const& panic) {
         eprintln("PANIC: ", panic.text());
         eprintln(panic.code().empty() ? " " : "  " + panic.code(), at_place(panic.where()));

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <CLI/CLI.hpp>
+#include <fmt/core.h>
 #include <janus/error.hpp>
 #include <janus/log.hpp>
 #include <janus/process.hpp>
@@ -15,6 +16,7 @@
 #include "program/command_line.hpp"
 #include "program/simulate.hpp"
 #include "program/test_run.hpp"
+#include "values/error_text.hpp"
 #include "values/exception_text.hpp"
 #include "values/place_text.hpp"
 
@@ -98,14 +100,18 @@ std::vector<TestCase> registered_tests()
 
 std::optional<TestFailure> failure_of(std::function<void()> const& body, std::string const& start)
 {
+    // A place inside the runtime would mean nothing to the author of the test.
+    auto const place_of = [&start](std::source_location where) {
+        return is_in_program(where) ? place_text(where) : start;
+    };
     try {
         body();
         return std::nullopt;
     } catch (EscapedError const& escaped) {
-        return TestFailure{"error '" + escaped.error().name().to_std() + "'",
-                           place_text(escaped.where())};
+        return TestFailure{fmt::format("error '{}'", error_with_details(escaped.error())),
+                           place_of(escaped.where())};
     } catch (Panic const& panic) {
-        return TestFailure{panic.text(), place_text(panic.where())};
+        return TestFailure{panic.text(), place_of(panic.where())};
     } catch (...) {
         return TestFailure{"C++ exception " + detail::text_of_foreign_exception(), start};
     }

@@ -14,6 +14,7 @@
 #include "message/call_chain.hpp"
 #include "message/runtime.hpp"
 #include "task/task_group.hpp"
+#include "values/place_text.hpp"
 
 namespace janus::detail {
 
@@ -128,7 +129,8 @@ void TaskRecord::fail(std::exception_ptr failure) noexcept
 
 void TaskRecord::fail_with(Error error, std::source_location where)
 {
-    error_ = std::make_exception_ptr(EscapedError(std::move(error), where));
+    error_ = std::make_exception_ptr(
+        EscapedError(std::move(error), is_in_program(where) ? where : spawned_at));
 }
 
 void TaskRecord::rethrow() const

@@ -2,6 +2,10 @@
 #include <janus/result.hpp>
 #include <janus/values/exit_reason.hpp>
 
+#include <fmt/core.h>
+
+#include "values/error_text.hpp"
+
 namespace janus {
 
 bool AskError::maybe_executed() const
@@ -49,9 +53,31 @@ String ExitReason::to_text() const
 
 namespace detail {
 
-void panic_unwrap(String const& error_name, std::source_location where)
+std::string error_details(Error const& error)
 {
-    throw Panic("P005", "unwrap of error '" + error_name.to_std() + "'", where);
+    // An AskError is converted too often to have its text made in advance.
+    AskError const* const ask_error = error.as<AskError>();
+    bool const has_own_name = ask_error != nullptr && which(*ask_error) == AskError::Case::Failed;
+    String const text =
+        ask_error != nullptr && !has_own_name ? describe_error(*ask_error) : error.text();
+    return text == error.name() ? std::string() : text.to_std();
+}
+
+std::string error_with_details(Error const& error)
+{
+    std::string_view const name = error.name().view();
+    std::string const details = error_details(error);
+    if (details.empty()) {
+        return std::string(name);
+    }
+    bool const has_name = details.starts_with(fmt::format("{} {{", name)) ||
+                          details.starts_with(fmt::format("{}(", name));
+    return has_name ? details : fmt::format("{}: {}", name, details);
+}
+
+void panic_unwrap(Error const& error, std::source_location where)
+{
+    throw Panic("P005", fmt::format("unwrap of error '{}'", error_with_details(error)), where);
 }
 
 void panic_no_error(std::source_location where)

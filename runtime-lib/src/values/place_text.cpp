@@ -64,10 +64,14 @@ std::string place_text(std::string_view file, int line)
     return std::string(file) + ':' + std::to_string(line);
 }
 
+bool is_in_program(std::source_location where)
+{
+    return place_in_program(where, {}, __FILE__).line() != 0;
+}
+
 std::string at_place(std::source_location where)
 {
-    std::source_location const place = place_in_program(where, {}, __FILE__);
-    return place.line() == 0 ? std::string() : " at " + place_text(place);
+    return is_in_program(where) ? " at " + place_text(where) : std::string();
 }
 
 } // namespace detail

@@ -9,6 +9,8 @@
 namespace janus::detail {
 
 std::string place_text(std::source_location where);
+/// Returns false for an unknown place, and for one in the runtime or the standard library.
+bool is_in_program(std::source_location where);
 std::string place_text(std::string_view file, int line);
 
 // ` at till.jan:12`, or nothing for no place and for those within the runtime.

@@ -78,11 +78,14 @@ private:
 
 namespace detail {
 
-template <class F> auto spawn_in_group(F function, std::shared_ptr<TaskGroup> group, bool shares)
+template <class F>
+auto spawn_in_group(F function, std::shared_ptr<TaskGroup> group, bool shares,
+                    std::source_location where)
 {
     using R = std::invoke_result_t<F&>;
     using T = TaskValue<R>;
     auto record = std::make_shared<TaskRecordOf<T>>();
+    record->spawned_at = where;
     std::unique_ptr<Work<R>> work = std::make_unique<WorkOf<F>>(std::move(function));
     start_task(run_task<T, R>(std::move(work), record), record, std::move(group), shares);
     return SpawnedTask<T>(std::move(record));
@@ -91,16 +94,18 @@ template <class F> auto spawn_in_group(F function, std::shared_ptr<TaskGroup> gr
 } // namespace detail
 
 // A task outside any nursery. It ends at the latest with the actor, task or `main` it came from.
-template <class F> auto spawn_task(F function)
+template <class F>
+auto spawn_task(F function, std::source_location where = std::source_location::current())
 {
-    return detail::spawn_in_group(std::move(function), nullptr, false);
+    return detail::spawn_in_group(std::move(function), nullptr, false, where);
 }
 
 // The same for a function that shares variables or state with its spawner: the two never run at
 // the same time.
-template <class F> auto spawn_sharing_task(F function)
+template <class F>
+auto spawn_sharing_task(F function, std::source_location where = std::source_location::current())
 {
-    return detail::spawn_in_group(std::move(function), nullptr, true);
+    return detail::spawn_in_group(std::move(function), nullptr, true, where);
 }
 
 } // namespace janus

@@ -47,6 +47,10 @@ public:
     // Its frames are gone.
     void end() noexcept;
 
+    /// Where the program spawned the task. An error that the runtime made, such as that of an
+    /// `ask`, is reported at this place.
+    std::source_location spawned_at;
+
 private:
     friend class TaskGroup;
     friend Address start_task(Behaviour behaviour, std::shared_ptr<TaskRecord> record,

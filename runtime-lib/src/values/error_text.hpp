@@ -1,0 +1,17 @@
+#pragma once
+// How reports of a failure describe an error.
+
+#include <string>
+
+#include <janus/error.hpp>
+
+namespace janus::detail {
+
+/// Returns what the error says beyond its name: the text of an open error, or a declared error
+/// with its fields, such as `Failed { why: "no such folder" }`. Empty if the name says it all.
+std::string error_details(Error const& error);
+
+/// Returns the name, followed by the details if there are any, without repeating the name.
+std::string error_with_details(Error const& error);
+
+} // namespace janus::detail
