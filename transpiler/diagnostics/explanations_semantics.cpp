@@ -193,6 +193,21 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    end\n"
      "    println(total)\n"
      "end\n"},
+    {Code::W0016,
+     "A reminder calls the hook `on_reminder`. In a grain without that hook it never fires.\n"
+     "Add `on_reminder(name, scheduled_at) do … end` to the grain.",
+     "message JobMsg { Arm }\n"
+     "grain Job implements JobMsg do\n"
+     "    receive do | Arm => self.remind(\"nightly\", after: 60000) end\n"
+     "end\n"
+     "func main() do Job().send(.Arm) end\n"},
+    {Code::W0017,
+     "A hook is written without `func`. With `func` it is an ordinary function, which the\n"
+     "runtime never calls. Write `on_start do … end`.",
+     "actor Greeter do\n"
+     "    func on_start() do println(\"hello\") end\n"
+     "end\n"
+     "func main() do spawn Greeter end\n"},
     {Code::C0001, "Janus has this, but this version of janusc does not.", ""},
     {Code::C0002, "A fault of janusc itself. Please report it with the source that caused it.", ""},
     {Code::C0003,

@@ -3,6 +3,7 @@
 #include "semantics/analyse/captures.hpp"
 #include "semantics/analyse/growing_types.hpp"
 #include "semantics/analyse/lost_updates.hpp"
+#include "semantics/analyse/missing_hooks.hpp"
 #include "semantics/analyse/outside_actors.hpp"
 #include "semantics/analyse/recursive_types.hpp"
 #include "semantics/analyse/sent_values.hpp"
@@ -348,6 +349,7 @@ std::unique_ptr<Program> Analysis::run()
     find_shared_variables(*program_);
     warn_of_shared_variables(*program_, environment_.diagnostics);
     warn_of_lost_updates(*program_, environment_.diagnostics);
+    warn_of_missing_hooks(*program_, environment_.diagnostics);
     return std::move(program_);
 }
 

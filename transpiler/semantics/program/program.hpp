@@ -10,6 +10,7 @@
 #include "source/span.hpp"
 #include "syntax/ast.hpp"
 
+#include <algorithm>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -246,6 +247,11 @@ struct Actor : Entity {
     bool storage = false;          // with Storage
     TypeRef cache_key = nullptr;   // with Caching[K, V]; null: not used
     TypeRef cache_value = nullptr;
+
+    [[nodiscard]] bool has_hook(ast::HookKind wanted) const
+    {
+        return std::ranges::count(hooks, wanted, &Hook::kind) != 0;
+    }
 };
 
 enum class Strategy : std::uint8_t { one_for_one, one_for_all, rest_for_one };
