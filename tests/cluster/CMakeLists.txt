@@ -1,7 +1,7 @@
 # Clusters of real processes, as those who run one see them. Simulated ones are in tests/runtime,
 # killed ones in tests/crash.
 
-foreach(name upgrade failover refusals pooler deployment examples)
+foreach(name upgrade joint_stop failover refusals pooler deployment examples)
   set(test "${JANUS_TEST_PREFIX}cluster/${name}")
   add_test(NAME "${test}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh" "$<TARGET_FILE_DIR:janusc>")

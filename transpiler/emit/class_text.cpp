@@ -111,8 +111,10 @@ std::string actor_class_text(cpp::Actor const& actor)
     open += "janus::Behaviour run(janus::Mailbox<" + actor.message + ">& " + actor.inbox + ");\n";
     for (cpp::Function const& hook : actor.hooks)
         open += signature_text(hook, false, ";", 4);
-    if (actor.durable)
-        open += "\n" + render("serialize.hpp.in", {{"stored", stored_text(actor.state)}});
+    if (std::string const stored = stored_text(actor.state); actor.durable && stored.empty())
+        open += "\ntemplate <class Archive> void serialize(Archive&, unsigned) {}\n";
+    else if (actor.durable)
+        open += "\n" + render("serialize.hpp.in", {{"stored", stored}});
     if (std::string const fields = session_fields(actor.state); !fields.empty())
         open += "\n" + render("session.hpp.in", {{"fields", fields}});
     std::string functions;

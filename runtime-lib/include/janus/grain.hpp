@@ -147,8 +147,9 @@ inline void state_unchanged()
     detail::own_activation().leave_unchanged();
 }
 
-// `self.remind(…)`: `on_reminder` is called after that time, or later if the process was not
-// running; no earlier than in a second.
+/// Implements `self.remind(…)`. `on_reminder` is called at least once after `after`, and then every
+/// `every` unless that is zero. Both count as at least one second. A hook that fails is called
+/// again after a backoff. Call it from the grain's own turn.
 inline void grain_remind(String const& name, Duration after, Duration every = {})
 {
     detail::own_activation().remind(name, after, every);

@@ -243,7 +243,8 @@ Turn end_given_up(Cell& cell)
 {
     AskError const cancelled{AskError::Cancelled{}};
     Extras& extras = *cell.extras;
-    if (!extras.interrupted.empty()) {
+    // A grain must not store the changes of a hook that has run only halfway.
+    if (!extras.interrupted.empty() && (extras.grain == nullptr || is_interleaved(extras))) {
         Current& now = current();
         AskError const* const outer = std::exchange(now.drop_reason, &cancelled);
         release_request(std::exchange(cell.request, 0));
@@ -286,6 +287,16 @@ Turn root_ended(Cell& cell)
     return begin_stop(cell);
 }
 
+void run_between_messages(Cell& cell, Behaviour hook)
+{
+    Extras::Interrupted outer;
+    outer.root = cell.root;
+    outer.waiter = cell.waiter;
+    outer.next = cell.next;
+    cell.extras->interrupted.push_back(outer);
+    run_next(cell, std::move(hook));
+}
+
 Turn deliver_down(Cell& cell)
 {
     Extras& extras = *cell.extras;
@@ -297,12 +308,7 @@ Turn deliver_down(Cell& cell)
         Behaviour hook = notice.handler ? notice.handler(notice.pid, notice.reason)
                                         : cell.body->on_down(notice.pid, notice.reason);
         if (hook) {
-            Extras::Interrupted outer;
-            outer.root = cell.root;
-            outer.waiter = cell.waiter;
-            outer.next = cell.next;
-            extras.interrupted.push_back(outer);
-            run_next(cell, std::move(hook));
+            run_between_messages(cell, std::move(hook));
         }
     } catch (...) {
         return crash(cell, std::current_exception());

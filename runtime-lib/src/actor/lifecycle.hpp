@@ -5,6 +5,7 @@
 #include <exception>
 
 #include <janus/detail/message/address.hpp>
+#include <janus/detail/message/behaviour.hpp>
 #include <janus/detail/message/cell.hpp>
 #include <janus/values/exit_reason.hpp>
 
@@ -26,6 +27,8 @@ void stop_was_requested(Cell& cell) noexcept;
 // From now on a new incarnation: it takes messages again.
 void reopen(Cell& cell) noexcept;
 Turn begin_stop(Cell& cell);
+/// Runs a hook in place of the behaviour, which waits for a message and continues afterwards.
+void run_between_messages(Cell& cell, Behaviour hook);
 // Runs on_down for the first of the actors whose end it has not been told yet.
 Turn deliver_down(Cell& cell);
 Turn crash(Cell& cell, std::exception_ptr const& failure);

@@ -122,6 +122,9 @@ bool settle_grain(Cell& cell, Extras& extras, Turn& outcome)
     case Activation::Step::failed:
         outcome = crash(cell, extras.grain->failure());
         return false;
+    case Activation::Step::fire_reminder:
+        run_between_messages(cell, extras.grain->fire_reminder());
+        return false;
     case Activation::Step::hibernate:
         outcome = extras.grain->hibernate() ? Turn::over : Turn::goes_on;
         return false;

@@ -11,6 +11,7 @@
 #include "actor/extras.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
+#include "grain/reminder_alarm.hpp"
 #include "message/call_chain.hpp"
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
@@ -100,29 +101,27 @@ GrainActivation::Step GrainActivation::wake_up()
 
 GrainActivation::Step GrainActivation::begin_incarnation()
 {
-    if (host_.is_stopping()) {
+    if (host_.refuses_activations()) {
         refuse_messages(AskError{AskError::ActorDead{}});
         tell(until_awake_);
         return Step::wait_for_message;
     }
-    bool const rings = alarm_ && alarm_->timer.fired.exchange(false, std::memory_order_acq_rel);
-    if (rings) {
-        alarm_->is_set = false;
+    if (host_.is_stopping()) {
+        alarm_.reset();
     }
-    if (!has_message(cell_) && !wanted_ && !rings) {
+    bool const is_due = alarm_ && alarm_->take_activation_request();
+    if (!has_message(cell_) && !wanted_ && !is_due) {
         cell_.extras->stop_requested = false;
         return Step::wait_for_message;
     }
     wanted_ = false;
     now_ = std::make_unique<Incarnation>();
     now_->effects.receivers = route_ ? &route_->receivers() : nullptr;
-    now_->rung_for = rings ? alarm_->due : 0;
     RequestShare(first_request(cell_)).give_to(cell_);
     refusal_ = AskError{AskError::ActorCrashed{}};
     cell_.body = type_.make_body(cell_, *this, key_);
     cell_.phase.store(Phase::starting, std::memory_order_relaxed);
     current().effects = &now_->effects;
-    host_.woke_up();
     if (Witness* const witness = cell_.runtime->witness()) {
         witness->wakes(*this);
     }
@@ -157,11 +156,10 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
     if (route_) {
         route_->ended(reason);
     }
-    bool const was_awake = now_ != nullptr;
-    if (was_awake && alarm_ && type_.persist == Persist::never) {
-        alarm_->kept = std::move(now_->reminders);
-    }
-    if (was_awake) {
+    if (now_) {
+        if (alarm_) {
+            hand_reminders_to_alarm(phase);
+        }
         release_claims();
     }
     now_.reset();
@@ -171,10 +169,6 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
         refuse_messages(refusal_);
     }
     cell_.phase.store(Phase::asleep, std::memory_order_relaxed);
-    if (was_awake) {
-        snooze();
-        host_.fell_asleep();
-    }
     if (!wanted_) {
         tell(until_awake_);
     }
@@ -235,13 +229,19 @@ void GrainActivation::tell_when_asleep(Address who, std::shared_ptr<Call> work)
 
 void GrainActivation::request_sleep(DeactivationReason reason)
 {
-    if (!now_ && host_.is_stopping()) {
-        alarm_.reset();
-    }
     if (now_) {
         now_->sleep_wanted = true;
         now_->reason = reason;
     }
+}
+
+bool GrainActivation::begin_shutdown()
+{
+    if (!now_ || std::exchange(now_->is_shutting_down, true)) {
+        return false;
+    }
+    request_sleep(DeactivationReason::shutdown);
+    return true;
 }
 
 void GrainActivation::sleep_if_idle(std::int64_t instant)
@@ -279,7 +279,7 @@ void GrainActivation::request_save()
 
 bool GrainActivation::is_saved() const
 {
-    return !now_->save_wanted && !commits_;
+    return !now_->save_wanted && !now_->erased_state && !commits_;
 }
 
 void GrainActivation::reload()
@@ -288,20 +288,27 @@ void GrainActivation::reload()
         return;
     }
     StateReader reader{std::string_view(now_->stored.rewind())};
+    now_->erased_state.reset();
     now_->reminders = {};
-    reader.read_field(reminders_tag, now_->reminders);
+    reader.read_field(Reminders::tag, now_->reminders.stored);
     now_->grain->decode(reader);
     now_->unknown = reader.take_unknown();
 }
 
 void GrainActivation::erase()
 {
-    now_->erase_wanted = true;
+    now_->grain->construct();
+    now_->unknown = {};
+    now_->reminders = {};
+    now_->reminders_changed = false;
+    if (type_.persist != Persist::never) {
+        now_->erased_state = std::make_unique<std::string>(now_->encoded());
+    }
 }
 
 Option<Timestamp> GrainActivation::stored_at() const
 {
-    return now_->stored_at;
+    return now_->erased_state ? none : now_->stored_at;
 }
 
 void Loading::await_suspend(std::coroutine_handle<> caller) noexcept

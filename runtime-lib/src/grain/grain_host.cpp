@@ -25,11 +25,6 @@ constexpr std::int64_t many_cells = 2'048;
 
 constinit std::atomic<GrainTypeMark const*> last_mark{nullptr};
 
-std::shared_ptr<Call> go_to_sleep(DeactivationReason reason)
-{
-    return make_call([reason](Cell& cell) { activation_of(cell).request_sleep(reason); });
-}
-
 std::shared_ptr<Call> take_note(GrainNote note)
 {
     return make_call(
@@ -281,30 +276,12 @@ void GrainHost::sweep(std::int64_t elapsed_milliseconds)
     }
 }
 
-void GrainHost::stop()
+void GrainHost::note_overdue_row(Address grain)
 {
-    stopping_.store(true, std::memory_order_seq_cst);
-    auto const sleep = go_to_sleep(DeactivationReason::shutdown);
-    for_each_cell([&](Cell& cell) { post_call(address_of(cell), sleep); });
-    // A crowd at a time: all at once would take five times the memory.
-    std::int64_t const due = runtime_.elapsed_milliseconds() + runtime_.shutdown_milliseconds();
-    std::int64_t const most = cells_.load(std::memory_order_relaxed) + 4 * many_cells;
-    for (std::uint32_t const generation : hibernating()) {
-        while (cells_.load(std::memory_order_relaxed) > most) {
-            if (runtime_.elapsed_milliseconds() >= due) {
-                return;
-            }
-            runtime_.block_until([] { return false; }, runtime_.elapsed_milliseconds() + 1);
-        }
-        find(generation, false);
-    }
-    runtime_.block_until([this] { return awake_.load(std::memory_order_acquire) == 0; }, due);
-}
-
-void GrainHost::fell_asleep() noexcept
-{
-    if (awake_.fetch_sub(1, std::memory_order_acq_rel) == 1 && is_stopping()) {
-        runtime_.nudge();
+    if (routes != nullptr) {
+        tell(grain, {GrainNote::overdue});
+    } else {
+        post_call(grain, make_call([](Cell& cell) { activation_of(cell).note_overdue_row(); }));
     }
 }
 
@@ -338,7 +315,9 @@ void put_grain_to_sleep(Address grain)
     if (grain.is_grain() && grain.cell->runtime->nodes != nullptr) {
         return post_call(grain, take_note(GrainNote{GrainNote::deactivate}));
     }
-    post_call(grain, go_to_sleep(DeactivationReason::requested));
+    post_call(grain, make_call([](Cell& cell) {
+                  activation_of(cell).request_sleep(DeactivationReason::requested);
+              }));
 }
 
 std::string encoded_key(Option<std::string> encoded)

@@ -60,19 +60,28 @@ public:
     CompletionQueue& completions() noexcept { return completions_; }
     // Puts those to sleep whose idle time-out will have passed at this instant of the system.
     void sweep(std::int64_t elapsed_milliseconds);
-    // Puts every grain to sleep, for good, and waits until they are, at most the time of
-    // --shutdown.
-    void stop();
-    bool is_stopping() const noexcept { return stopping_.load(std::memory_order_acquire); }
+    /// Activates the grain, wherever it lives, unless its reminders are backing off. An empty
+    /// address is ignored.
+    void note_overdue_row(Address grain);
+
+    // -- The end of the program; see shutdown.hpp.
+    /// From now on reminders do not fire, and every deactivation has the reason `shutdown`.
+    void begin_stopping() noexcept { stage_ = Stage::stopping; }
+    /// From now on messages to inactive grains fail with ActorDead.
+    void refuse_activations() noexcept { stage_ = Stage::closed; }
+    bool is_stopping() const noexcept { return stage_ != Stage::running; }
+    bool refuses_activations() const noexcept { return stage_ == Stage::closed; }
     // Finishes what was asked of the store.
     void close();
 
     // For what is odd about many stored states in the same way.
     void report_once(LogLevel level, std::string line);
 
-    // How many grains are awake.
-    void woke_up() noexcept { awake_.fetch_add(1, std::memory_order_acq_rel); }
-    void fell_asleep() noexcept;
+    /// Calls `visit` for each grain that has a cell. `visit` must not use the host.
+    void for_each_cell(std::function<void(Cell&)> const& visit);
+    std::int64_t cell_count() const noexcept { return cells_.load(std::memory_order_relaxed); }
+    /// Returns the generations of the grains that hibernate.
+    std::vector<std::uint32_t> hibernating();
 
     Runtime& runtime() { return runtime_; }
 
@@ -80,18 +89,15 @@ public:
     GrainRoutes* routes = nullptr;
 
 private:
-    // `visit` may not use the host.
-    void for_each_cell(std::function<void(Cell&)> const& visit);
-    // Their generations.
-    std::vector<std::uint32_t> hibernating();
+    enum class Stage : std::uint8_t { running, stopping, closed };
+
     Address address_of_name(NameTable& shard, NameRecord& name);
 
     Runtime& runtime_;
     Stores* const stores_;
     std::string const where_;
     std::string const program_;
-    std::atomic<bool> stopping_{false};
-    std::atomic<std::int64_t> awake_{0};
+    std::atomic<Stage> stage_{Stage::running};
     std::atomic<std::int64_t> cells_{0};
     NameArchive archive_;
     std::deque<NameTable> shards_;

@@ -11,6 +11,7 @@
 #include "grain/dropped_fields.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
+#include "grain/reminder_alarm.hpp"
 #include "memory/prefault.hpp"
 #include "message/runtime.hpp"
 
@@ -159,20 +160,25 @@ void GrainActivation::release_claims()
 
 void GrainActivation::restore(Grain& grain)
 {
-    StoreRow& row = now_->load->result.row;
-    if (alarm_ && type_.persist == Persist::never) {
-        now_->reminders = std::exchange(alarm_->kept, {});
+    if (StoreRow const& row = now_->load->result.row; row.has_state) {
+        read_state(grain, row);
+    } else if (alarm_ && type_.persist == Persist::never) {
+        now_->reminders = alarm_->stored;
     }
-    if (!row.has_state) {
-        return;
+    if (alarm_ || (!now_->reminders.is_empty() && ensure_alarm() != nullptr)) {
+        alarm_->stored = now_->reminders;
     }
+}
+
+void GrainActivation::read_state(Grain& grain, StoreRow const& row)
+{
     now_->stored_at = Timestamp::from_milliseconds(row.stored_at);
     if (row.revision < type_.revision && migrate(grain, row)) {
         return;
     }
     PrefaultedHeap const heap(row.bytes.size());
     StateReader reader(std::string_view(row.bytes), type_.unknown);
-    reader.read_field(reminders_tag, now_->reminders);
+    reader.read_field(Reminders::tag, now_->reminders.stored);
     grain.decode(reader);
     now_->newer_revision = row.revision > type_.revision ? row.revision : 0;
     if (std::string const problem = problem_in(reader, *now_->load, type_); !problem.empty()) {
@@ -209,7 +215,7 @@ void GrainActivation::report_unknown(StateReader const& reader) const
 bool GrainActivation::migrate(Grain& grain, StoreRow const& row)
 {
     OldState old(row.bytes);
-    old.read("@reminders", now_->reminders);
+    old.read("@reminders", now_->reminders.stored);
     bool stepped = false;
     grain.adopt(old);
     for (std::uint32_t revision = row.revision; revision < type_.revision;) {

@@ -1,15 +1,15 @@
-// Reminders of a grain: kept in its row, rung between its messages. The alarm that wakes a sleeping
-// grain lives as long as the process; after that the next message finds what should have rung.
+// How a grain sets its reminders, fires them between messages, and hands them to its alarm when
+// the activation ends. A reminder stays in the state until its hook has completed (decision 100).
 
 #include <algorithm>
-#include <utility>
+
+#include <fmt/core.h>
 
 #include <janus/detail/grain/grain_activation.hpp>
-#include <janus/seams.hpp>
 
-#include "actor/extras.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
+#include "grain/reminder_alarm.hpp"
 #include "message/runtime.hpp"
 #include "message/witness.hpp"
 
@@ -17,125 +17,123 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::int64_t shortest_time = 1'000;
-constexpr std::int64_t longest_delay = 60'000;
-
-std::int64_t wall_milliseconds(Cell& cell)
-{
-    return cell.runtime->clock().wall_nanoseconds() / 1'000'000;
-}
+// Every firing costs a commit, so anything more frequent is a job for `send_after`.
+constexpr Duration min_reminder_time = seconds(1);
 
 } // namespace
 
-// Timers measure with another clock, which may be a little ahead: what the alarm rang for is due.
-std::int64_t GrainActivation::due_by_now() const
+// A type without the hook has no alarm. Its reminders stay stored for a version that has one.
+ReminderAlarm* GrainActivation::ensure_alarm()
 {
-    return std::max(wall_milliseconds(cell_), now_->rung_for);
+    if (!alarm_ && type_.has_reminder_hook) {
+        alarm_ = std::make_unique<ReminderAlarm>(cell_);
+    }
+    return alarm_.get();
 }
-
-// One that is due and has not rung yet still does, once: it may be what woke the grain.
 
 void GrainActivation::remind(String const& name, Duration after, Duration every)
 {
-    std::int64_t const period = every.millis() <= 0 ? 0 : std::max(every.millis(), shortest_time);
-    std::int64_t const due = wall_milliseconds(cell_) + std::max(after.millis(), shortest_time);
-    Reminders kept;
-    for (Reminder const& reminder : now_->reminders) {
-        if (std::get<0>(reminder) != name) {
-            kept.push(reminder);
-        } else if (std::get<1>(reminder) <= due_by_now()) {
-            kept.push(Reminder(name, std::get<1>(reminder), 0));
-        }
-    }
-    kept.push(Reminder(name, due, period));
-    now_->reminders = std::move(kept);
+    std::int64_t const now = wall_milliseconds(cell_);
+    std::int64_t const due = now + std::max(after, min_reminder_time).millis();
+    std::int64_t const period =
+        every > Duration() ? std::max(every, min_reminder_time).millis() : 0;
+    now_->reminders.set({name, due, period}, now);
     now_->reminders_changed = true;
+    ensure_alarm();
 }
 
 void GrainActivation::forget(String const& name)
 {
-    now_->reminders = now_->reminders.filter(
-        [&name](Reminder const& reminder) { return std::get<0>(reminder) != name; });
+    now_->reminders.forget(name);
     now_->reminders_changed = true;
 }
 
-// Hands what is due to the turn, which calls `on_reminder` before the next message. True if there
-// was something.
-bool GrainActivation::ring()
+void GrainActivation::note_overdue_row()
 {
-    if (now_->reminders.len() == 0 && !alarm_) {
-        return false;
+    // An active grain looks at its reminders whenever its cell is woken, as it is now.
+    if (!now_ && ensure_alarm() != nullptr) {
+        alarm_->note_overdue_row();
     }
-    bool rings = false;
-    bool const running = cell_.phase.load(std::memory_order_relaxed) == Phase::running;
-    std::int64_t const now = due_by_now();
-    Reminders left;
-    for (auto const& [name, due, every] : Reminders(now_->reminders)) {
-        if (!running || (due > now && !cell_.runtime->strikes(Faults::Site::bug_reminds_early))) {
-            left.push(Reminder(name, due, every));
-            continue;
-        }
-        rings = true;
-        if (Witness* const witness = cell_.runtime->witness()) {
-            witness->reminds(*this, due);
-        }
-        cell_.runtime->metrics.observe("reminder_delay_seconds", (now - due) * 1'000'000);
-        now_->reminders_changed = true;
-        auto handler = [this, what = name, at = Timestamp::from_milliseconds(due)](
-                           Pid, ExitReason const&) { return now_->grain->on_reminder(what, at); };
-        cell_.extras->postponed.push_back({Pid{}, ExitReason{}, std::move(handler)});
-        if (every > 0) {
-            // Missed periods are not made up for.
-            left.push(Reminder(name, due + every * ((now - due) / every + 1), every));
-        }
-    }
-    now_->reminders = std::move(left);
-    if (!rings && alarm_) {
-        alarm_->delay = shortest_time;
-    }
-    set_alarm();
-    return rings;
 }
 
-void GrainActivation::set_alarm()
+bool GrainActivation::delays_reminders() const
 {
-    if (now_->reminders.len() == 0 || host_.is_stopping()) {
+    return alarm_ && alarm_->is_backing_off();
+}
+
+// Neither the turn before a hook nor the turn after it overlaps with the hook's commit, so that a
+// failed commit is blamed on the right one.
+GrainActivation::Step GrainActivation::step_for_reminders()
+{
+    if (!commit_is_open()) {
+        alarm_->confirm(now_->reminders);
+    } else if (alarm_->is_firing()) {
+        return Step::wait;
+    }
+    if (cell_.phase.load(std::memory_order_relaxed) != Phase::running || host_.is_stopping()) {
+        return Step::go_on;
+    }
+    if (std::optional<Reminder> due = alarm_->next_to_fire(now_->reminders)) {
+        if (commit_is_open()) {
+            return Step::wait;
+        }
+        alarm_->begin_firing(*std::move(due));
+        return Step::fire_reminder;
+    }
+    alarm_->set_for(now_->reminders);
+    if (now_->reminders.is_empty() && alarm_->stored.is_empty() && !alarm_->is_firing() &&
+        !commits_) {
+        alarm_.reset();
+    }
+    return Step::go_on;
+}
+
+Behaviour GrainActivation::fire_reminder()
+{
+    Reminder const& reminder = alarm_->firing();
+    if (Witness* const witness = cell_.runtime->witness()) {
+        witness->reminds(*this, reminder.due);
+    }
+    cell_.runtime->metrics.observe("reminder_delay_seconds",
+                                   (wall_milliseconds(cell_) - reminder.due) * 1'000'000);
+    return now_->grain->on_reminder(reminder.name, Timestamp::from_milliseconds(reminder.due));
+}
+
+void GrainActivation::complete_reminder()
+{
+    // A `save()` in the hook comes too early to include the completion. If the program has left
+    // nothing unsaved, the completion can be stored without storing anything else.
+    if (type_.persist == Persist::manual && !now_->erased_state && !has_changed(Moment::mid_turn)) {
+        request_save();
+    }
+    now_->reminders.complete(alarm_->firing(), wall_milliseconds(cell_));
+    now_->reminders_changed = true;
+    alarm_->complete_firing();
+}
+
+void GrainActivation::hand_reminders_to_alarm(Phase phase)
+{
+    if (host_.is_stopping()) {
         alarm_.reset();
         return;
     }
-    std::int64_t const earliest = now_->next_reminder();
-    if (!alarm_) {
-        alarm_ = std::make_unique<Alarm>();
+    bool const has_started = phase != Phase::starting;
+    if (has_started && type_.persist == Persist::never) {
+        alarm_->stored = now_->reminders;
     }
-    if (alarm_->timer.fired.exchange(false, std::memory_order_acq_rel)) {
-        alarm_->is_set = false;
+    using Ending = ReminderAlarm::Ending;
+    Ending const ending = !has_started           ? Ending::activation_failed
+                          : has_unstored_turns() ? Ending::commit_unknown
+                                                 : Ending::state_known;
+    if (auto const retry = alarm_->activation_ended(ending)) {
+        cell_.runtime->log().write(
+            LogLevel::warning,
+            fmt::format("reminder '{}' of {} did not complete and will fire again in {} s",
+                        retry->name.view(), text(), retry->delay.millis() / 1'000));
     }
-    if (alarm_->is_set && alarm_->due == earliest) {
-        return;
-    }
-    alarm_->is_set = true;
-    alarm_->due = earliest;
-    disarm(alarm_->timer);
-    std::int64_t const left = std::max<std::int64_t>(earliest - wall_milliseconds(cell_), 1);
-    arm(alarm_->timer, cell_, now_milliseconds(cell_) + left);
-}
-
-// The activation is over. If it failed to do what was due, it is not tried again at once.
-void GrainActivation::snooze()
-{
-    if (!alarm_ || host_.is_stopping()) {
+    if (ending == Ending::state_known && alarm_->stored.is_empty()) {
         alarm_.reset();
-        return;
     }
-    std::int64_t left = alarm_->due - wall_milliseconds(cell_);
-    if (left <= 0) {
-        alarm_->delay = std::min(alarm_->delay * 2, longest_delay);
-        left = alarm_->delay;
-    }
-    disarm(alarm_->timer);
-    alarm_->timer.fired.store(false, std::memory_order_relaxed);
-    alarm_->is_set = true;
-    arm(alarm_->timer, cell_, now_milliseconds(cell_) + left);
 }
 
 } // namespace janus::detail

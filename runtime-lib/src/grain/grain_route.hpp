@@ -36,6 +36,8 @@ public:
     virtual Place locate(bool is_wanted) = 0;
     // True: there is nothing to remember.
     virtual bool let_go() = 0;
+    /// Returns true if this node is about to leave, but other nodes may still send to the grain.
+    virtual bool expects_messages() = 0;
 
     // -- while it is awake
     // Its row, or that of an older name.
@@ -62,6 +64,9 @@ class GrainRoutes {
 public:
     // Any thread; it must not call the host.
     virtual std::unique_ptr<GrainRoute> open(GrainActivation& grain) = 0;
+    /// Returns whether this node should now scan the store for overdue reminders of the type. It is
+    /// harmless if several nodes do. Any thread may call it.
+    virtual bool scans_reminders_of(GrainType const& type) = 0;
 
 protected:
     ~GrainRoutes() = default;

@@ -12,6 +12,7 @@
 #include "actor/turn.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
+#include "grain/reminder_alarm.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 #include "message/witness.hpp"
@@ -106,27 +107,40 @@ bool GrainActivation::has_changed(Moment moment)
     return now_->stored.has_changed(*now_, moment) || now_->reminders_changed;
 }
 
-void GrainActivation::start_commit(Moment moment)
+// Commits what has changed if `stores_changes`. An `erase()` is committed in any case, but the
+// changes that followed it replace the row instead of leaving it erased. Returns whether a commit
+// was started.
+bool GrainActivation::commit_changes(Moment moment, bool stores_changes)
 {
+    std::unique_ptr<std::string> const erased = std::move(now_->erased_state);
+    if (erased) {
+        now_->stored.restart(std::move(*erased));
+        now_->newer_revision = 0;
+    }
     StoreWrite write;
+    if (stores_changes && has_changed(moment)) {
+        now_->stored.write(*now_, moment, write);
+        now_->reminders_changed = false;
+        write.next_reminder = now_->reminders.earliest();
+    } else if (erased) {
+        write.erase = true;
+    } else {
+        return false;
+    }
+    if (alarm_) {
+        alarm_->stored = write.erase ? Reminders() : now_->reminders;
+    }
+    start_commit(std::move(write));
+    return true;
+}
+
+void GrainActivation::start_commit(StoreWrite write)
+{
     write.key = row_of(*this);
     write.epoch = now_->epoch;
     write.write_id = cell_.runtime->random().next();
-    write.stored_at = cell_.runtime->clock().wall_nanoseconds() / 1'000'000;
+    write.stored_at = wall_milliseconds(cell_);
     write.revision = std::max(type_.revision, now_->newer_revision);
-    now_->reminders_changed = false;
-    if (std::exchange(now_->erase_wanted, false)) {
-        write.erase = true;
-        now_->unknown = {};
-        now_->newer_revision = 0;
-        now_->grain->construct();
-        now_->reminders = {};
-        now_->stored = {};
-        now_->stored.begin(*now_, {});
-    } else {
-        now_->stored.write(*now_, moment, write);
-        write.next_reminder = now_->next_reminder();
-    }
     now_->stored_at =
         write.erase ? Option<Timestamp>() : Timestamp::from_milliseconds(write.stored_at);
     if (!commits_) {
@@ -142,13 +156,12 @@ void GrainActivation::start_commit(Moment moment)
 void GrainActivation::save_now()
 {
     request_save();
-    if (type_.persist != Persist::never && now_->save_wanted &&
-        (now_->erase_wanted || has_changed(Moment::mid_turn))) {
-        start_commit(Moment::mid_turn);
+    if (now_->save_wanted) {
+        commit_changes(Moment::mid_turn, true);
     }
 }
 
-// `@persist(.interval(…))`: the clock starts with the first message after a commit.
+// `@persist(.interval(…))`: the clock starts with the first message or reminder after a commit.
 bool GrainActivation::store_is_due()
 {
     if (type_.persist != Persist::interval) {
@@ -160,7 +173,7 @@ bool GrainActivation::store_is_due()
         now_->interval_runs = false;
         return true;
     }
-    if (!now_->interval_runs && now_->took_message) {
+    if (!now_->interval_runs && (now_->took_message || now_->reminders_changed)) {
         now_->interval_runs = true;
         arm(interval, cell_, now_milliseconds(cell_) + type_.persist_interval_ms);
     }
@@ -180,13 +193,8 @@ void GrainActivation::end_interleaved(bool untouched) noexcept
 // The message is done: what it changed is on its way to the store, and what it sent behind that.
 void GrainActivation::settle_message(Moment moment)
 {
-    if (type_.persist == Persist::never) { // a grain without a store begins anew all the same
-        if (std::exchange(now_->erase_wanted, false)) {
-            now_->grain->construct();
-        }
-    } else if (bool const due = store_is_due();
-               now_->erase_wanted || (due && has_changed(moment))) {
-        start_commit(moment);
+    if (type_.persist != Persist::never) {
+        commit_changes(moment, store_is_due());
     }
     now_->untouched = false;
     now_->save_wanted = false;
@@ -219,6 +227,9 @@ GrainActivation::Step GrainActivation::settle_receive()
     if (route_ && !has_unstored_turns()) {
         route_->receivers().note_released();
     }
+    if (Step const step = alarm_ ? step_for_reminders() : Step::go_on; step != Step::go_on) {
+        return step;
+    }
     if (commit_is_open()) {
         if (moment != Moment::at_rest || type_.persist != Persist::turn) {
             return Step::wait;
@@ -228,7 +239,7 @@ GrainActivation::Step GrainActivation::settle_receive()
             return step;
         }
     }
-    return ring() ? Step::go_on : step_for_idleness();
+    return step_for_idleness();
 }
 
 // Only a request begins before the turns ahead of it are stored: if they fail it does too, and a
@@ -264,11 +275,10 @@ GrainActivation::Step GrainActivation::settle_other()
         if (held && !point) {
             return Step::go_on;
         }
-        bool const erases = now_->erase_wanted && now_->save_wanted;
-        if (!erases && !(point && has_changed(Moment::mid_turn))) {
+        bool const is_last = cell_.phase.load(std::memory_order_relaxed) == Phase::stopping;
+        if (!(point || is_last) || !commit_changes(Moment::mid_turn, point)) {
             break;
         }
-        start_commit(Moment::mid_turn);
     }
     now_->save_wanted = false;
     now_->effects.release();

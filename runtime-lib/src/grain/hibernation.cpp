@@ -35,7 +35,7 @@ bool GrainActivation::may_hibernate() const
 {
     return type_.hibernates && !route_ && !alarm_ && !commits_ && until_asleep_.empty() &&
            !loading_.load(std::memory_order_acquire) && !now_->reminders_changed &&
-           now_->unknown.is_empty() && now_->newer_revision == 0 &&
+           now_->reminders.is_empty() && now_->unknown.is_empty() && now_->newer_revision == 0 &&
            cell_.waiter->ready == nullptr && moment_in_receive() == Moment::at_rest &&
            is_unattached(*cell_.extras);
 }
@@ -71,7 +71,6 @@ void GrainActivation::resume(std::unique_ptr<Hibernation> kept)
     // The message that it is resumed for has yet to arrive.
     now_->hibernates_at = now_milliseconds(cell_) + 1'000;
     now_->untouched = true;
-    now_->sleep_wanted = host_.is_stopping();
     kept->grain->belong_to(this);
     cell_.body = kept->grain.release();
     now_->resumed_from = std::move(kept);

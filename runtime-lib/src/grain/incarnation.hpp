@@ -7,17 +7,15 @@
 #include <exception>
 #include <memory>
 #include <string>
-#include <tuple>
 
-#include <janus/detail/codec/codec_format.hpp>
 #include <janus/detail/codec/unknown_fields.hpp>
 #include <janus/detail/grain/grain_activation.hpp>
 #include <janus/detail/message/timer.hpp>
-#include <janus/list.hpp>
 #include <janus/store.hpp>
 
 #include "grain/commit_queue.hpp"
 #include "grain/hibernation.hpp"
+#include "grain/reminders.hpp"
 #include "grain/stored_state.hpp"
 #include "message/effect_buffer.hpp"
 
@@ -30,27 +28,10 @@ struct GrainLoad {
     std::atomic<bool> ready{false};
 };
 
-// A reminder: its name, when it rings (milliseconds since 1970), and its period, 0 for none.
-using Reminder = std::tuple<String, std::int64_t, std::int64_t>;
-using Reminders = List<Reminder>;
-// No field of a grain can be called so.
-inline constexpr std::uint32_t reminders_tag = field_tag("@reminders");
-
-// Rings also while the grain is asleep.
-struct GrainActivation::Alarm {
-    Timer timer;
-    bool is_set = false;
-    std::int64_t due = 0;       // as the reminders, of the first one
-    std::int64_t delay = 1'000; // before trying again, in milliseconds
-    Reminders kept;             // of a grain without a store, while it sleeps
-};
-
 struct GrainActivation::Incarnation final : Pooled, LiveState {
     std::string encoded() override;
     void show(StateParts& parts) override;
     UnknownFields& unknown_fields() override { return unknown; }
-    // When the first one rings; 0 if there is none.
-    std::int64_t next_reminder() const;
 
     Grain* grain = nullptr;
     EffectBuffer effects; // of the turn under way
@@ -58,7 +39,8 @@ struct GrainActivation::Incarnation final : Pooled, LiveState {
     StoredState stored;
     UnknownFields unknown;
     Reminders reminders;
-    std::int64_t rung_for = 0; // the reminder, as it was due, that woke the grain up; 0 for none
+    // The state as `erase()` left it, until the next commit erases or replaces the row.
+    std::unique_ptr<std::string> erased_state;
     std::uint64_t etag = 0;
     std::uint64_t epoch = 0;
     // Of a state that a newer program has written. It stays, or that would migrate it again.
@@ -67,10 +49,10 @@ struct GrainActivation::Incarnation final : Pooled, LiveState {
     std::exception_ptr failure;
     bool reminders_changed = false; // since the last write, also by on_activate
     bool save_wanted = false;
-    bool untouched = false; // the message being handled changes nothing
-    bool erase_wanted = false;
+    bool untouched = false;  // the message being handled changes nothing
     bool is_held_up = false; // for want of a lease
     bool sleep_wanted = false;
+    bool is_shutting_down = false;
     DeactivationReason reason = DeactivationReason::requested;
     bool took_message = false;
     std::uint32_t messages = 0;

@@ -5,44 +5,13 @@
 #include <optional>
 #include <set>
 
-#include <janus/detail/task/spawn_blocking.hpp>
-
 #include "grain/grain_host.hpp"
+#include "grain/store_call.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-template <class Answer> class StoreCall final : public BlockingJob {
-public:
-    using Call = std::function<void(std::function<void(Answer)>)>;
-
-    explicit StoreCall(Call call) : call_(std::move(call)) {}
-
-    // Simulations call this; their store answers at once.
-    void run() noexcept override { start(nullptr); }
-    void start(std::shared_ptr<BlockingJob> const& self) override
-    {
-        call_([this, self](Answer found) {
-            answer = std::move(found);
-            finish();
-        });
-    }
-
-    Answer answer;
-
-private:
-    Call const call_;
-};
-
-template <class Answer> Task<Answer> answer_to(typename StoreCall<Answer>::Call call)
-{
-    auto const job = std::make_shared<StoreCall<Answer>>(std::move(call));
-    BlockingWait waiting(job);
-    co_await waiting;
-    co_return std::move(job->answer);
-}
 
 // The present one first, as an activation looks for them.
 std::vector<std::string> stored_names(std::string_view name)
@@ -98,7 +67,7 @@ struct Query {
 Task<bool> is_superseded(Query& query, std::size_t name, std::string key)
 {
     for (std::size_t later = 0; later < name && !query.keys.contains(key); ++later) {
-        auto reading = answer_to<LoadResult>([&](auto done) {
+        auto reading = call_store<LoadResult>([&](auto done) {
             query.store.read({query.names[later], key}, done);
         });
         LoadResult const found = co_await reading;
@@ -119,7 +88,7 @@ Task<> add_keys(Query& query, std::size_t name)
     StoreKey from{query.names[name], query.after + '\0'};
     for (bool has_more = true; has_more && !query.fault;) {
         auto listing =
-            answer_to<ListResult>([&](auto done) { query.store.list(from, page, done); });
+            call_store<ListResult>([&](auto done) { query.store.list(from, page, done); });
         ListResult const found = co_await listing;
         if (found.status != StoreStatus::done) {
             query.fault = found.fault;

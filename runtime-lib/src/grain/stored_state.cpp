@@ -25,6 +25,12 @@ void StoredState::begin(LiveState& state, std::string_view loaded)
     checksum_ = snapshot_ == loaded ? checksum_ : 0;
 }
 
+void StoredState::restart(std::string initial)
+{
+    *this = {};
+    snapshot_ = std::move(initial);
+}
+
 void StoredState::adopt(LiveState& state, std::string loaded)
 {
     snapshot_ = std::move(loaded);

@@ -24,8 +24,12 @@ public:
     // Once: the state counts as unchanged from here. `loaded` are the bytes that `load` made.
     void begin(LiveState& state, std::string_view loaded);
 
-    // The same at rest, for a state that is too `huge` to be encoded just for that. Its first write
-    // is a snapshot, as it is for every state that was stored with changes.
+    /// Forgets the row, which is being erased. The state counts as unchanged while it equals
+    /// `initial`, and its next write is a snapshot.
+    void restart(std::string initial);
+
+    // Like `begin`, at rest, for a state that is too `huge` to be encoded just for that. Its first
+    // write is a snapshot, as it is for every state that was stored with changes.
     void adopt(LiveState& state, std::string loaded);
     static constexpr std::size_t huge = std::size_t{4} << 20;
     bool has_changed(LiveState& state, Moment moment);

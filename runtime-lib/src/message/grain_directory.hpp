@@ -40,7 +40,9 @@ struct GrainNote {
         // Likewise, about what the grain itself has sent; see Barrier.
         hold,
         holding,
-        go_on
+        go_on,
+        // From the reminder scan to the host: the row shows a reminder that should have fired.
+        overdue
     };
 
     std::uint8_t kind = 0;

@@ -132,13 +132,13 @@ Cell& Runtime::allocate_cell()
     return *cell;
 }
 
-Cell& Runtime::allocate_unused_cell()
+Cell& Runtime::allocate_unused_cell(std::uint32_t number)
 {
     LockGuard guard(cells_lock_);
     Cell& cell = *cells_.emplace_back(&take_cell());
     cell.link = nullptr;
     cell.runtime = this;
-    cell.number.store(new_number(), std::memory_order_relaxed);
+    cell.number.store(number, std::memory_order_relaxed);
     return cell;
 }
 

@@ -49,7 +49,7 @@ public:
     // -- cells
     Cell& allocate_cell();
     // One that no actor of this node ever had, so that no stale reference leads to it.
-    Cell& allocate_unused_cell();
+    Cell& allocate_unused_cell(std::uint32_t number);
     void release_cell(Cell& cell) noexcept;
     // That of a grain, whose references stay good.
     void release_cell_later(Cell& cell) noexcept;

@@ -1,11 +1,15 @@
 #include "node/node.hpp"
 
+#include <array>
 #include <utility>
+#include <vector>
 
 #include "actor/describe_turn.hpp"
 #include "actor/lazy_backtraces.hpp"
 #include "actor/life.hpp"
 #include "actor/name_registry.hpp"
+#include "grain/reminder_scan.hpp"
+#include "grain/shutdown.hpp"
 #include "message/node_network.hpp"
 #include "node/cluster_member.hpp"
 #include "node/stop_actors.hpp"
@@ -101,6 +105,7 @@ ClusterMember& Node::join(Clock& clock)
         end_on_signals();
     }
     cluster_->start();
+    start_reminder_scan(*grains_);
     return *cluster_;
 }
 
@@ -112,11 +117,9 @@ void Node::wait_until(std::function<bool()> const& holds, std::int64_t milliseco
     }
 }
 
-void Node::stop_program()
+void Node::stop_all_actors()
 {
-    if (std::exchange(stopped_, true)) {
-        return;
-    }
+    stopped_ = true;
     bool const was_empty = cluster_ && cluster_->has_drained(); // a grain may come late
     runtime_->begin_stopping();
     tell_network(*runtime_, &NodeNetwork::close_sockets);
@@ -125,7 +128,23 @@ void Node::stop_program()
         wait_until([&] { return runtime_->is_idle() && (cluster_->has_drained() || !was_empty); },
                    options_.shutdown.millis());
     }
-    grains_->stop();
+}
+
+void Node::stop_programs(std::span<Node* const> nodes)
+{
+    std::vector<GrainHost*> hosts;
+    for (Node* const node : nodes) {
+        if (!node->stopped_) {
+            node->stop_all_actors();
+            hosts.push_back(node->grains_.get());
+        }
+    }
+    if (!hosts.empty()) {
+        deactivate_grains(hosts);
+    }
+    for (GrainHost* const host : hosts) {
+        close_grains(*host);
+    }
 }
 
 void Node::stop()
@@ -148,7 +167,15 @@ void Node::stop()
                 "what they cannot handle within --shutdown is lost. Give a longer --drain");
         }
     }
-    stop_program();
+    stop_all_actors();
+    std::array const hosts{grains_.get()};
+    deactivate_grains(hosts);
+    if (is_member) {
+        // Nodes that stop at the same time may still need the grains that live here.
+        cluster_->placement().is_leaving = true;
+        deactivate_grains(hosts);
+    }
+    close_grains(*grains_);
     if (is_member) {
         wait_until([this] { return runtime_->is_idle(); }, 1'000);
         cluster_->begin_leaving();

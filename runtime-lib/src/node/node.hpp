@@ -3,6 +3,7 @@
 // process may hold several, each with its own seams. Any thread that is none of its own.
 
 #include <memory>
+#include <span>
 #include <string>
 
 #include <janus/options.hpp>
@@ -31,8 +32,8 @@ public:
     ClusterMember& join(Clock& clock);
     void end_on_signals();
     void stop();
-    // For simulations: its actors and grains end, but it stays a member.
-    void stop_program();
+    /// For simulations: ends the actors and grains of all these nodes, which stay members.
+    static void stop_programs(std::span<Node* const> nodes);
     // For simulations: it ends at once, and nothing of it is stopped in order.
     void crash() noexcept { stopped_ = true; }
 
@@ -43,6 +44,7 @@ public:
     void print_tree();
 
 private:
+    void stop_all_actors();
     void wait_until(std::function<bool()> const& holds, std::int64_t milliseconds);
 
     Options options_;

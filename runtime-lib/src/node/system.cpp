@@ -6,6 +6,7 @@
 
 #include "actor/extras.hpp"
 #include "actor/lifecycle.hpp"
+#include "grain/reminder_scan.hpp"
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
 #include "node/cluster_member.hpp"
@@ -99,8 +100,14 @@ ActorSystem::ActorSystem(Options options, Seams seams)
     // A simulation starts all its nodes before it waits for any.
     if (!node_->options().cluster.name.empty() && seams.executor == nullptr) {
         node_->join(runtime().clock()).wait_until_joined();
-    } else if (node_->options().ends_on_signals) {
+        return;
+    }
+    if (node_->options().ends_on_signals) {
         end_on_signals();
+    }
+    // A simulated node that is alone starts with an empty store.
+    if (seams.executor == nullptr) {
+        detail::start_reminder_scan(node_->grains());
     }
 }
 

@@ -75,7 +75,7 @@ Cell& Peers::way_to(NodeId node)
     LockGuard const guard(lock_);
     Way& way = ways_[node];
     if (way.cell == nullptr) {
-        Cell& cell = open_cell(runtime_.allocate_unused_cell());
+        Cell& cell = open_cell(runtime_.allocate_unused_cell(runtime_.new_number()));
         cell.owner.store(Owner::peer, std::memory_order_relaxed);
         way.cell = &cell;
         way.references = std::make_unique<PeerReferences>(*this, cell);

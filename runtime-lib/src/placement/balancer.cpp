@@ -1,20 +1,11 @@
 #include "placement/balancer.hpp"
 
-#include <janus/grain.hpp>
-
 #include "actor/extras.hpp"
 #include "placement/route.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-// Of the things that only one node need do.
-bool is_oldest(Roster const& roster, NodeId self)
-{
-    auto const oldest = std::ranges::find(roster.members, Member::active, &Member::status);
-    return oldest != roster.members.end() && oldest->id == self;
-}
 
 // For a move that nobody has asked for.
 bool moves_unnoticed(GrainActivation const& grain)
@@ -34,9 +25,6 @@ void Balancer::each_second()
         return;
     }
     auto const roster = placement_.roster();
-    if (is_oldest(*roster, placement_.lease.holder()) && listing_.use_count() == 1) {
-        wake_overdue();
-    }
     if (++seconds_ % 10 == 0 && !roster->settings.is_frozen) {
         fill_another(*roster);
     }
@@ -87,46 +75,6 @@ void Balancer::fill_another(Roster const& roster)
                 }
             });
         }
-    }
-}
-
-// Page by page: rows that nobody rings, such as those of a type that is gone, stay due for ever.
-void Balancer::wake_overdue()
-{
-    constexpr std::size_t page = 4'096;
-    std::int64_t const now = placement_.host.runtime().clock().wall_nanoseconds() / 1'000'000;
-    std::int64_t const from = std::exchange(due_from_, 0);
-    auto listed = [this, from, token = listing_](ListResult found) {
-        if (found.keys.empty() ||
-            placement_.host.runtime().strikes(Faults::Site::bug_forgets_reminder)) {
-            return;
-        }
-        placement_.peers.net().after(0, [this, from, found = std::move(found)] {
-            due_from_ = found.keys.size() < page ? 0 : std::max(found.last_due, from + 1);
-            for (StoreKey const& key : found.keys) {
-                wake(key);
-            }
-        });
-    };
-    placement_.host.store().due(from, now - 1'000, page, std::move(listed));
-}
-
-// A row under an older name counts until the grain is stored under its present one.
-void Balancer::wake(StoreKey const& row)
-{
-    wake_grain_up(placement_.host.find(row.type, row.key, {}));
-    for (GrainType const* const type : program_grain_types()) {
-        if (std::ranges::count(type->older_names, row.type) == 0) {
-            continue;
-        }
-        StoreKey const heir{std::string(type->name), row.key};
-        placement_.host.store().locate(heir, [this, heir, token = listing_](LoadResult found) {
-            if (found.status == StoreStatus::done && found.row.etag == 0) {
-                placement_.peers.net().after(0, [this, heir] {
-                    wake_grain_up(placement_.host.find(heir.type, heir.key, {}));
-                });
-            }
-        });
     }
 }
 

@@ -1,7 +1,6 @@
 #pragma once
 // Balancer: what a node does for grains that nobody has sent anything: it moves them away when it
-// drains, gives some to a node that has few, and wakes those whose reminder has no node to ring it.
-// On the network's thread.
+// drains, and gives some to a node that has few. On the network's thread.
 
 #include "placement/placement.hpp"
 
@@ -21,13 +20,9 @@ public:
 private:
     void each_second();
     void fill_another(Roster const& roster);
-    void wake_overdue();
-    void wake(StoreKey const& row);
 
     Placement& placement_;
-    std::shared_ptr<void const> const listing_ = std::make_shared<char>(); // held meanwhile
     std::uint32_t cursor_ = 0;
-    std::int64_t due_from_ = 0;
     std::uint64_t seconds_ = 0;
     std::uint64_t obeyed_ = 0;
 };

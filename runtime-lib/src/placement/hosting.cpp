@@ -101,6 +101,13 @@ void Hosting::recall()
     }
 }
 
+void Hosting::recall_once()
+{
+    if (!std::exchange(has_recalled_for_good_, true)) {
+        recall();
+    }
+}
+
 void Hosting::forget_lost_holders()
 {
     std::erase_if(holders_, [this](Holder const& holder) {

@@ -40,6 +40,7 @@ public:
     void take_back(Ticket ticket);
     void add_watcher(Ticket ticket);
     void recall();
+    void recall_once();
     bool has_holders();
     // What is in the mailbox now is handled or shipped before any move, as that of other nodes is.
     void keep_mailbox_ahead();
@@ -80,6 +81,7 @@ private:
     std::shared_ptr<std::atomic<bool>> const is_lost_ = std::make_shared<std::atomic<bool>>(false);
     std::vector<Holder> holders_;
     bool has_granted_;
+    bool has_recalled_for_good_ = false;
     std::optional<Move> move_;
     Stage stage_ = Stage::recalling;
     Shipment shipment_ = Shipment::none;

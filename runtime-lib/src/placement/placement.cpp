@@ -9,6 +9,14 @@ std::unique_ptr<GrainRoute> Placement::open(GrainActivation& grain)
     return std::make_unique<Route>(*this, grain);
 }
 
+// The oldest of the members that the type's grains would be placed on does the scanning.
+bool Placement::scans_reminders_of(GrainType const& type)
+{
+    LockGuard const guard(lock_);
+    std::vector<NodeId> const nodes = candidates(type, 0, false);
+    return lease.is_held() && !nodes.empty() && nodes.front() == lease.holder();
+}
+
 std::shared_ptr<Roster const> Placement::roster()
 {
     LockGuard const guard(lock_);

@@ -20,6 +20,7 @@ public:
     {}
 
     std::unique_ptr<GrainRoute> open(GrainActivation& grain) override;
+    bool scans_reminders_of(GrainType const& type) override;
 
     std::shared_ptr<Roster const> roster();
     void set_roster(Roster roster);
@@ -50,6 +51,8 @@ public:
     Peers& peers;
     Lease const& lease;
     std::atomic<bool> is_draining{false};
+    /// Set at the end of a drain. From then on no other node may send to a grain on this one.
+    std::atomic<bool> is_leaving{false};
 
 private:
     // Under the lock.

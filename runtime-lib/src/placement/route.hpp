@@ -19,6 +19,7 @@ public:
 
     Place locate(bool is_wanted) override;
     bool let_go() override;
+    bool expects_messages() override;
     void load(StoreKey key, Store::Loaded done) override { hosting_->load(key, done); }
     void activated() override;
     void deactivated() override;

@@ -19,6 +19,11 @@ GrainRoute::Permit Route::permit()
     return Permit::lapsed;
 }
 
+bool Route::expects_messages()
+{
+    return context_.placement.is_leaving && hosting_ && hosting_->has_holders();
+}
+
 void Route::activated()
 {
     hosting_->renewed_timers = context_.cell.extras->timers.messages();
@@ -42,7 +47,11 @@ void Route::serve()
         }
     }
     hosting_->watch_move();
-    if (!hosting_->move() && !context_.runtime.strikes(Faults::Site::bug_ignores_applicant)) {
+    if (context_.placement.is_leaving) {
+        // Other nodes keep their messages until this one has left, and then find a new host.
+        hosting_->recall_once();
+    } else if (!hosting_->move() &&
+               !context_.runtime.strikes(Faults::Site::bug_ignores_applicant)) {
         // A ticket says that the orders before it are done. But the hold may end only with one.
         for (Ticket const ticket : std::exchange(applicants_, {})) {
             orders_.empty() || ticket.node == hold_.node ? hosting_->grant(ticket)
@@ -63,6 +72,8 @@ void Route::obey(GrainNote const& order)
     switch (order.kind) {
     case GrainNote::activate:
         return grain().request_activation();
+    case GrainNote::overdue:
+        return grain().note_overdue_row();
     case GrainNote::deactivate:
         return grain().request_sleep(DeactivationReason::requested);
     case GrainNote::stop:

@@ -285,9 +285,11 @@ void World::stop()
     if (!std::exchange(has_stopped_, true)) {
         call_the_roll(living_runtimes(), store_.rows(), executor_, verdict_);
     }
+    std::vector<Node*> stopping;
     for (std::size_t const number : living()) {
-        node(number).node().stop_program();
+        stopping.push_back(&node(number).node());
     }
+    Node::stop_programs(stopping);
 }
 
 // Each pair has a connection for messages, and one for the probes of either.

@@ -138,7 +138,7 @@ std::string schema_of(Actor const& actor)
         return {};
     SchemaWriter writer;
     Texts const state = writer.fields(actor.state, {});
-    if (state.empty())
+    if (state.empty() && !actor.has_hook(ast::HookKind::on_reminder))
         return {};
     Texts older, migrates, key, types;
     for (std::string_view const name : actor.options.older_names)
@@ -152,13 +152,13 @@ std::string schema_of(Actor const& actor)
     return fmt::format(R"({{
   "name": {}, "was": {}, "revision": {}, "migrates": {},
   "key": {},
-  "state": ["struct",
-    {}],
+  "state": ["struct"{}{}],
   "types": {{{}}}
 }})",
                        json_string(actor.options.stored_name), json_array(older),
                        actor.options.revision, json_array(migrates), formed("tuple", key),
-                       fmt::join(state, ",\n    "), fmt::join(types, ","));
+                       state.empty() ? "" : ",\n    ", fmt::join(state, ",\n    "),
+                       fmt::join(types, ","));
 }
 
 } // namespace janus::semantics

@@ -47,7 +47,8 @@ ProgressCheck::Grains ProgressCheck::overdue(std::map<StoreKey, StoreRow> const&
         auto const can_host = [type](Member const& member) {
             return member.status == Member::active && member.revision_of(type->name) != 0;
         };
-        if (type->persist != Persist::turn || std::ranges::none_of(roster.members, can_host)) {
+        if (type->persist != Persist::turn || !type->has_reminder_hook ||
+            std::ranges::none_of(roster.members, can_host)) {
             continue;
         }
         for (auto row = rows.lower_bound({std::string(type->name), {}});
@@ -80,6 +81,7 @@ void ProgressCheck::look(std::span<Runtime* const> nodes, std::map<StoreKey, Sto
 {
     Grains awaited;
     std::set<StoreKey> busy;
+    std::set<StoreKey> backing_off;
     for (Runtime* const node : nodes) {
         node->for_each_cell([&](Cell& cell) {
             if (cell.extras == nullptr || cell.extras->grain == nullptr) {
@@ -87,6 +89,9 @@ void ProgressCheck::look(std::span<Runtime* const> nodes, std::map<StoreKey, Sto
             }
             GrainActivation const& grain = activation_of(cell);
             std::uintptr_t const inbox = cell.inbox.load(std::memory_order_relaxed);
+            if (grain.delays_reminders()) {
+                backing_off.insert(row_of(grain));
+            }
             if (grain.is_awake() && (inbox & receiving) == 0) {
                 busy.insert(row_of(grain));
             } else if (cell.queue != nullptr || newest(inbox) != nullptr) {
@@ -95,6 +100,7 @@ void ProgressCheck::look(std::span<Runtime* const> nodes, std::map<StoreKey, Sto
         });
     }
     follow(messages_, awaited, busy, longest_pause, " is free, but its messages wait too long");
+    busy.merge(backing_off);
     follow(reminders_, overdue(rows, roster), busy, latest_reminder, " is not reminded");
 }
 

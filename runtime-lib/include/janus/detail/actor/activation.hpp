@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <exception>
 
+#include <janus/detail/message/behaviour.hpp>
 #include <janus/detail/message/cell.hpp>
 #include <janus/values/exit_reason.hpp>
 
@@ -18,6 +19,7 @@ public:
         wait,             // until it is woken
         wait_for_message, // or that
         failed,
+        fire_reminder,
         hibernate,
         sleep
     };
@@ -40,6 +42,8 @@ public:
     virtual bool has_unstored_turns() const noexcept = 0;
     // After `failed`.
     virtual std::exception_ptr failure() const = 0;
+    /// After the step `fire_reminder`, returns the hook to run before the next message.
+    virtual Behaviour fire_reminder() = 0;
     // A message is handled in the middle of another one; what is said about changes then is about
     // that one only.
     virtual bool begin_interleaved() noexcept = 0;

@@ -30,6 +30,7 @@ class StateReader;
 class StateWriter;
 struct StoreFault;
 struct StoreRow;
+struct StoreWrite;
 enum class Unknown : std::uint8_t;
 
 // Why an activation ends, as on_deactivate is told.
@@ -44,6 +45,7 @@ class Call;
 class CommitQueue;
 class GrainHost;
 class GrainRoute;
+class ReminderAlarm;
 class StateParts;
 enum class Moment : std::uint8_t;
 class GrainActivation;
@@ -67,6 +69,7 @@ struct GrainType {
     bool can_move;                                  // all that it must keep is in its row
     bool has_transient;                             // fields that begin anew when it wakes
     bool hibernates; // between messages its object is all that it has
+    bool has_reminder_hook;
 };
 
 // The body of an activation, as the activation sees it.
@@ -82,7 +85,8 @@ public:
     virtual void encode(StateWriter& writer) const = 0;
     virtual void show(StateParts& parts) = 0;
     virtual void decode(StateReader& reader) = 0;
-    virtual Behaviour on_reminder(String const& name, Timestamp at) = 0;
+    /// Runs the hook and then `complete_reminder`. The type must have the hook.
+    virtual Behaviour on_reminder(String name, Timestamp at) = 0;
     // Takes over what still fits of the state of an older revision.
     virtual void adopt(OldState const& old) = 0;
     // Runs the step of `migrate` that begins at the revision and says where it led; 0: there is
@@ -119,6 +123,7 @@ public:
     void end_interleaved(bool untouched) noexcept override;
     bool has_unstored_turns() const noexcept override;
     std::exception_ptr failure() const override;
+    Behaviour fire_reminder() override;
     void ended(Phase phase, ExitReason const& reason) override;
     EffectBuffer* effects() override;
 
@@ -130,6 +135,7 @@ public:
     void restore(Grain& grain);
     void activated();
     void deactivated();
+    void complete_reminder();
     DeactivationReason end_reason() const;
     // The node that it is leaving for.
     Option<String> destination() const;
@@ -147,6 +153,13 @@ public:
     // The same once it sleeps.
     void tell_when_asleep(Address who, std::shared_ptr<Call> work);
     void request_sleep(DeactivationReason reason);
+    /// Deactivates the grain once its mailbox is empty. Returns false if the grain is not active,
+    /// or has been told so before.
+    bool begin_shutdown();
+    /// Reports that the reminder scan has found the grain's row overdue.
+    void note_overdue_row();
+    /// Returns true while a reminder is being delayed after a failure.
+    bool delays_reminders() const;
     // Unless it has messages, or the idle time-out is not over at this instant.
     void sleep_if_idle(std::int64_t instant);
     void request_save();
@@ -154,7 +167,8 @@ public:
     bool is_saved() const;
     // Back to what is stored; forgets what this turn changed.
     void reload();
-    // Removes the row at the end of the turn; the state is the initial one from now on.
+    /// Resets all fields and reminders at once. The next commit removes the row, unless the state
+    /// has been changed again by then.
     void erase();
     Option<Timestamp> stored_at() const;
     // Part of the state: what this turn changed is stored or forgotten with it. Without a period
@@ -180,7 +194,6 @@ public:
 
 private:
     struct Incarnation;
-    struct Alarm;
     // The actors to be told of a change, and how.
     using Listeners = std::vector<std::pair<Address, std::shared_ptr<Call>>>;
 
@@ -199,15 +212,16 @@ private:
     void report_unknown(StateReader const& reader) const;
     void release_claims();
     [[noreturn]] void fail_with_store(AskError const& error, StoreFault const& fault);
+    void read_state(Grain& grain, StoreRow const& row);
     bool migrate(Grain& grain, StoreRow const& row);
     bool commit_is_open();
     bool has_changed(Moment moment);
     bool store_is_due();
-    std::int64_t due_by_now() const; // milliseconds since 1970, as reminders are
-    bool ring();
-    void set_alarm();
-    void snooze();
-    void start_commit(Moment moment);
+    bool commit_changes(Moment moment, bool stores_changes);
+    void start_commit(StoreWrite write);
+    ReminderAlarm* ensure_alarm();
+    Step step_for_reminders();
+    void hand_reminders_to_alarm(Phase phase);
     Step step_for_idleness();
     Step wait_while_idle();
     bool may_hibernate() const;
@@ -219,7 +233,7 @@ private:
     std::unique_ptr<GrainRoute> route_;
     std::unique_ptr<Incarnation> now_;
     std::shared_ptr<CommitQueue> commits_; // while any is open, also after a crash
-    std::unique_ptr<Alarm> alarm_;         // when the next reminder wakes the grain
+    std::unique_ptr<ReminderAlarm> alarm_; // null unless the grain has reminders
     AskError refusal_;
     std::shared_ptr<void const> session_;
     std::int64_t session_ends_ = 0; // milliseconds of the runtime's clock

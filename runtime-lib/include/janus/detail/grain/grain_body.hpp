@@ -51,6 +51,15 @@ template <class T> constexpr bool is_durable()
 template <class... Parts> std::tuple<Parts...> values_of(std::tuple<Parts&...>);
 template <class T> using SessionFields = decltype(values_of(std::declval<T&>().janus_session()));
 
+template <class T, class... Arguments>
+concept RemindableWith = requires(T& grain, Arguments const&... arguments)
+{
+    grain.on_reminder(arguments...);
+};
+template <class T>
+concept HasReminderHook =
+    RemindableWith<T, String, Timestamp> || RemindableWith<T, String> || RemindableWith<T>;
+
 template <class T> class GrainBody final : public Grain {
     using Message = typename actor_traits<T>::message;
     using Key = typename actor_traits<T>::key;
@@ -101,15 +110,10 @@ public:
             reader.read_record(*actor_);
         }
     }
-    Behaviour on_reminder([[maybe_unused]] String const& name,
-                          [[maybe_unused]] Timestamp at) override
+    Behaviour on_reminder([[maybe_unused]] String name, [[maybe_unused]] Timestamp at) override
     {
-        if constexpr (requires { actor_->on_reminder(name, at); }) {
-            return call_hook([&] { return actor_->on_reminder(name, at); });
-        } else if constexpr (requires { actor_->on_reminder(name); }) {
-            return call_hook([&] { return actor_->on_reminder(name); });
-        } else if constexpr (requires { actor_->on_reminder(); }) {
-            return call_hook([this] { return actor_->on_reminder(); });
+        if constexpr (HasReminderHook<T>) {
+            return remind(std::move(name), at);
         } else {
             return {};
         }
@@ -174,6 +178,21 @@ private:
             co_await hook;
         }
         activation().activated();
+    }
+
+    Behaviour remind([[maybe_unused]] String name, [[maybe_unused]] Timestamp at)
+    {
+        Task<> hook = ended([&] {
+            if constexpr (RemindableWith<T, String, Timestamp>) {
+                return actor_->on_reminder(name, at);
+            } else if constexpr (RemindableWith<T, String>) {
+                return actor_->on_reminder(name);
+            } else {
+                return actor_->on_reminder();
+            }
+        });
+        co_await hook;
+        activation().complete_reminder();
     }
 
     Behaviour deactivate([[maybe_unused]] DeactivationReason reason)
@@ -323,7 +342,7 @@ inline constexpr GrainType grain_type_of{
     actor_traits<T>::name,    revision_of<T>(), idle_timeout_of<T>(), persist_of<T>(),
     persist_interval_of<T>(), unknown_of<T>(),  older_names_of<T>(),  &make_grain_body<T>,
     &key_text_of<T>,          &actor_kind<T>,   capabilities_of<T>(), can_move<T>(),
-    HasTransient<T>,          Hibernates<T>};
+    HasTransient<T>,          Hibernates<T>,    HasReminderHook<T>};
 
 // Says before `main` that the program has this type of grain. If one is durable, the store is
 // opened at the start.

@@ -1,0 +1,132 @@
+#include "grain/reminder_scan.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include <janus/spawn.hpp>
+
+#include "actor/lifecycle.hpp"
+#include "grain/grain_host.hpp"
+#include "grain/reminder_alarm.hpp"
+#include "grain/store_call.hpp"
+#include "message/runtime.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr Duration scan_interval = seconds(1);
+// A process that has a reminder in memory has usually fired and stored it within this time.
+constexpr Duration scan_margin = milliseconds(200);
+// One page is read in each interval, which spreads the backlog of a long downtime.
+constexpr std::size_t scan_page_size = 4'096;
+
+using GrainTypes = std::vector<GrainType const*>;
+
+GrainTypes types_with_stored_reminders()
+{
+    GrainTypes types = program_grain_types();
+    std::erase_if(types, [](GrainType const* type) {
+        return !type->has_reminder_hook || type->persist == Persist::never;
+    });
+    return types;
+}
+
+class ReminderScan final : public Body {
+public:
+    ReminderScan(GrainHost& host, GrainTypes types) : host_(host), types_(std::move(types)) {}
+
+    std::string_view name() const noexcept override { return "reminder scan"; }
+    Behaviour run() override
+    {
+        while (!host_.is_stopping()) {
+            if (Store* const store = try_to_open_store()) {
+                if (host_.routes == nullptr && !store->traits().shared) {
+                    co_return; // Every reminder in such a store was set by this process.
+                }
+                Task<> scanned = scan_page(*store);
+                co_await scanned;
+            }
+            auto sleeping = sleep(scan_interval);
+            co_await sleeping;
+        }
+    }
+
+private:
+    Store* try_to_open_store()
+    {
+        try {
+            return &host_.store();
+        } catch (StoreError const& error) {
+            // A program that cannot open its store usually ends at once, with its own message.
+            if (std::exchange(has_failed_to_open_, true)) {
+                host_.store_trouble().begin("the scan for reminders", {error.what()});
+            }
+            return nullptr;
+        }
+    }
+
+    // The scan keeps a cursor, because some rows stay overdue forever, such as those of a type
+    // that the program no longer has.
+    Task<> scan_page(Store& store)
+    {
+        GrainTypes types = types_;
+        std::erase_if(types, [this](GrainType const* type) {
+            return host_.routes != nullptr && !host_.routes->scans_reminders_of(*type);
+        });
+        if (types.empty() || host_.runtime().strikes(Faults::Site::bug_forgets_reminder)) {
+            co_return;
+        }
+        std::int64_t const until = wall_milliseconds(current_cell()) - scan_margin.millis();
+        auto listing = call_store<ListResult>(
+            [&](auto done) { store.due(cursor_, until, scan_page_size, done); });
+        ListResult const page = co_await listing;
+        cursor_ = page.keys.size() < scan_page_size ? 0 : std::max(page.last_due, cursor_ + 1);
+        for (StoreKey const& row : page.keys) {
+            for (GrainType const* const type : types) {
+                Task<bool> checking = is_state_of(store, row, *type);
+                bool const is_state = co_await checking;
+                if (is_state) {
+                    host_.note_overdue_row(host_.find(type->name, row.key, {}));
+                }
+            }
+        }
+    }
+
+    // A row under a former name (`@was`) counts until the grain is stored under its present name.
+    static Task<bool> is_state_of(Store& store, StoreKey const& row, GrainType const& type)
+    {
+        if (std::ranges::count(type.older_names, row.type) == 0) {
+            co_return row.type == type.name;
+        }
+        auto locating = call_store<LoadResult>([&](auto done) {
+            store.locate({std::string(type.name), row.key}, done);
+        });
+        LoadResult const present = co_await locating;
+        co_return present.status == StoreStatus::done&& present.row.etag == 0;
+    }
+
+    GrainHost& host_;
+    GrainTypes const types_;
+    std::int64_t cursor_ = 0; // the due time at which the next page begins
+    bool has_failed_to_open_ = false;
+};
+
+} // namespace
+
+void start_reminder_scan(GrainHost& host)
+{
+    GrainTypes types = types_with_stored_reminders();
+    if (types.empty()) {
+        return;
+    }
+    // It has no number, so that the numbers of the actors of the program do not depend on it.
+    Cell& cell = open_cell(host.runtime().allocate_unused_cell(0));
+    cell.body = new ReminderScan(host, std::move(types));
+    cell.idleness.store(in_background, std::memory_order_relaxed);
+    // Like the other services of the runtime, it is not listed or stopped with the actors.
+    cell.owner.store(Owner::supervisor, std::memory_order_relaxed);
+    host.runtime().ready(cell);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,44 @@
+#pragma once
+// Lets a coroutine wait for a call to the store, which reports its result through a callback.
+
+#include <functional>
+#include <memory>
+#include <utility>
+
+#include <janus/detail/task/spawn_blocking.hpp>
+
+namespace janus::detail {
+
+template <class Answer> class StoreCall final : public BlockingJob {
+public:
+    using Call = std::function<void(std::function<void(Answer)>)>;
+
+    explicit StoreCall(Call call) : call_(std::move(call)) {}
+
+    // Simulations call this; their store answers at once.
+    void run() noexcept override { start(nullptr); }
+    void start(std::shared_ptr<BlockingJob> const& self) override
+    {
+        call_([this, self](Answer found) {
+            answer = std::move(found);
+            finish();
+        });
+    }
+
+    Answer answer;
+
+private:
+    Call const call_;
+};
+
+/// Runs `call(done)`, which must pass `done` to one method of the store, and yields what the store
+/// reports. Throws Cancelled if the waiting task is cancelled first.
+template <class Answer> Task<Answer> call_store(typename StoreCall<Answer>::Call call)
+{
+    auto const job = std::make_shared<StoreCall<Answer>>(std::move(call));
+    BlockingWait waiting(job);
+    co_await waiting;
+    co_return std::move(job->answer);
+}
+
+} // namespace janus::detail
