@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <janus/encoding.hpp>
+
 namespace janus::detail {
 
 namespace bh = boost::beast::http;
@@ -60,18 +62,23 @@ template <bool is_request> void MessageReader<is_request>::check(Code const& err
 template <bool is_request>
 void MessageReader<is_request>::on_request_impl(bh::verb, [[maybe_unused]] Text method,
                                                 [[maybe_unused]] Text target, int its_version,
-                                                Code&)
+                                                [[maybe_unused]] Code& error)
 {
     version = its_version;
     if constexpr (is_request) {
-        if (std::size_t const scheme = target.starts_with('/') ? Text::npos : target.find("://");
-            scheme != Text::npos) { // as to a proxy
-            target.remove_prefix(std::min(target.find_first_of("/?", scheme + 3), target.size()));
-        }
-        std::size_t const mark = std::min(target.find('?'), target.size());
         message.method = std::string_view(method);
-        message.path = std::string_view(mark == 0 ? "/" : target.substr(0, mark));
-        message.query = std::string_view(target.substr(std::min(mark + 1, target.size())));
+        // RFC 9112, section 3.2, has four forms of target. Only the absolute form is a URL.
+        if (target.starts_with('/') || target == "*" || method == "CONNECT") {
+            std::size_t const mark = std::min(target.find('?'), target.size());
+            message.path = std::string_view(target.substr(0, mark));
+            message.query = std::string_view(target.substr(std::min(mark + 1, target.size())));
+        } else if (auto const url = url_parse(std::string_view(target));
+                   url.is_ok() && !url->host.is_empty()) {
+            message.path = url->path.is_empty() ? String("/") : url->path;
+            message.query = url->query;
+        } else {
+            error = bh::error::bad_target;
+        }
     }
 }
 

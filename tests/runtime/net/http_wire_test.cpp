@@ -138,6 +138,24 @@ TEST_CASE("a request that a server does not take is answered", "[http]")
           "HTTP/1.1 413");
 }
 
+TEST_CASE("a request target is a path or a valid URL", "[http]")
+{
+    Server const server;
+    auto const response_to = [&](std::string const& start) {
+        RawClient client(server);
+        client.send(start + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
+        return client.rest();
+    };
+    CHECK(response_to("GET http://x/a%2Fb?c").ends_with("GET /a%2Fb 0"));
+    CHECK(response_to("GET http://x?c=/d").ends_with("GET / 0"));
+    CHECK(response_to("GET //a/b?c=http://d/e").ends_with("GET //a/b 0"));
+    CHECK(response_to("OPTIONS *").ends_with("OPTIONS * 0"));
+    for (std::string const target : {"a?b=http://x/c", "a/b", "http://x:y/c", "http:///c", "a:/b"}) {
+        CAPTURE(target);
+        CHECK(response_to("GET " + target).starts_with("HTTP/1.1 400"));
+    }
+}
+
 TEST_CASE("who still sends a refused body can read the refusal", "[http]")
 {
     Server const server;
