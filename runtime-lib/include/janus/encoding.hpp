@@ -78,7 +78,9 @@ HashMap<String, String> url_parse_query(String const& text);
 String date_to_iso(Timestamp time);
 String date_to_http(Timestamp time);
 String date_format(Timestamp time, String const& pattern);
-// Either of the first two, with any offset, or a day alone.
+/// Reads a date and time of RFC 3339 with any offset, a day alone (as midnight in UTC), or an HTTP
+/// date in the form that `date_to_http` writes. Fails unless every field has its exact width and is
+/// in range, and the weekday of an HTTP date is right. Fractions of a millisecond are dropped.
 Result<Timestamp, DecodeError> date_parse(String const& text);
 
 } // namespace janus

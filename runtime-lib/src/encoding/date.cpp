@@ -1,5 +1,7 @@
 // Dates as text (RFC 3339, RFC 9110).
 
+#include <algorithm>
+#include <chrono>
 #include <clocale>
 #include <ctime>
 
@@ -23,21 +25,151 @@ std::int64_t thousandths_of(Timestamp time)
     return (time.millis() % 1'000 + 1'000) % 1'000;
 }
 
-Option<Timestamp> parsed_as(std::string const& text, char const* pattern, std::int64_t thousandths)
-{
-    std::tm parts{};
-    if (::strptime_l(text.c_str(), pattern, &parts, plain_locale()) != text.c_str() + text.size()) {
-        return none;
+// The fields of a date as they were written. Any of them may still be out of range.
+struct DateFields {
+    int year = 0;
+    int month = 0;
+    int day = 0;
+    int hour = 0;
+    int minute = 0;
+    int second = 0;
+    int millisecond = 0;
+    std::chrono::minutes offset{0}; // ahead of UTC
+};
+
+// Reads fields of fixed width from left to right. A method that returns false has consumed nothing.
+class DateScanner {
+public:
+    explicit DateScanner(std::string_view text) : rest_(text) {}
+
+    bool at_end() const { return rest_.empty(); }
+
+    bool take(std::string_view literal)
+    {
+        bool const matches = rest_.starts_with(literal);
+        rest_.remove_prefix(matches ? literal.size() : 0);
+        return matches;
     }
-    std::tm const given = parts;
-    parts.tm_sec = 0; // a leap second is no wrong day
-    std::int64_t const seconds = ::timegm(&parts) + given.tm_sec - given.tm_gmtoff;
-    return parts.tm_mday == given.tm_mday
-               ? Option<Timestamp>(Timestamp::from_milliseconds(seconds * 1'000 + thousandths))
-               : none;
+
+    bool take_number(std::size_t width, int& number)
+    {
+        if (leading_digits() < width) {
+            return false;
+        }
+        number = std::stoi(std::string(rest_.substr(0, width)));
+        rest_.remove_prefix(width);
+        return true;
+    }
+
+    // Takes one digit or more. Digits after the third are dropped.
+    bool take_fraction(int& milliseconds)
+    {
+        std::string digits(rest_.substr(0, leading_digits()));
+        if (digits.empty()) {
+            return false;
+        }
+        rest_.remove_prefix(digits.size());
+        digits.resize(3, '0');
+        milliseconds = std::stoi(digits);
+        return true;
+    }
+
+    // `position` is that of the name in `names`, counted from 1.
+    bool take_name(std::initializer_list<std::string_view> names, int& position)
+    {
+        position = 1;
+        for (std::string_view const name : names) {
+            if (take(name)) {
+                return true;
+            }
+            ++position;
+        }
+        return false;
+    }
+
+private:
+    std::size_t leading_digits() const
+    {
+        return std::min(rest_.find_first_not_of("0123456789"), rest_.size());
+    }
+
+    std::string_view rest_;
+};
+
+std::chrono::year_month_day day_of(DateFields const& date)
+{
+    return std::chrono::year(date.year) / date.month / date.day;
 }
 
-constexpr char const* http_date = "%a, %d %b %Y %H:%M:%S GMT";
+Option<Timestamp> timestamp_of(DateFields const& date)
+{
+    namespace chrono = std::chrono;
+    auto const minute = chrono::sys_days(day_of(date)) + chrono::hours(date.hour) +
+                        chrono::minutes(date.minute) - date.offset;
+    // A leap second is the last second of a day in UTC. It counts as the first of the next day.
+    auto const next_minute = minute + chrono::minutes(1);
+    int const max_second = chrono::floor<chrono::days>(next_minute) == next_minute ? 60 : 59;
+    if (!day_of(date).ok() || date.hour > 23 || date.minute > 59 || date.second > max_second) {
+        return none;
+    }
+    auto const time = minute + chrono::seconds(date.second) + chrono::milliseconds(date.millisecond);
+    return Timestamp::from_milliseconds(time.time_since_epoch().count());
+}
+
+bool take_time_of_day(DateScanner& text, DateFields& date)
+{
+    return text.take_number(2, date.hour) && text.take(":") && text.take_number(2, date.minute) &&
+           text.take(":") && text.take_number(2, date.second);
+}
+
+bool take_offset(DateScanner& text, DateFields& date)
+{
+    if (text.take("Z") || text.take("z")) {
+        return true;
+    }
+    bool const is_behind = text.take("-");
+    int hours = 0;
+    int minutes = 0;
+    bool const matches = (is_behind || text.take("+")) && text.take_number(2, hours) &&
+                         text.take(":") && text.take_number(2, minutes);
+    date.offset = std::chrono::minutes((hours * 60 + minutes) * (is_behind ? -1 : 1));
+    return matches && hours <= 23 && minutes <= 59;
+}
+
+// Reads a `full-date` or a `date-time` of RFC 3339, section 5.6.
+Option<Timestamp> parse_rfc_3339(DateScanner text)
+{
+    DateFields date;
+    bool matches = text.take_number(4, date.year) && text.take("-") &&
+                   text.take_number(2, date.month) && text.take("-") &&
+                   text.take_number(2, date.day);
+    if (matches && !text.at_end()) {
+        matches = (text.take("T") || text.take("t") || text.take(" ")) &&
+                  take_time_of_day(text, date) &&
+                  (!text.take(".") || text.take_fraction(date.millisecond)) &&
+                  take_offset(text, date);
+    }
+    return matches && text.at_end() ? timestamp_of(date) : none;
+}
+
+// Reads an `IMF-fixdate` of RFC 9110, section 5.6.7.
+Option<Timestamp> parse_http_date(DateScanner text)
+{
+    DateFields date;
+    int weekday = 0;
+    bool const matches =
+        text.take_name({"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"}, weekday) &&
+        text.take(", ") && text.take_number(2, date.day) && text.take(" ") &&
+        text.take_name(
+            {"Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"},
+            date.month) &&
+        text.take(" ") && text.take_number(4, date.year) && text.take(" ") &&
+        take_time_of_day(text, date) && text.take(" GMT") && text.at_end();
+    if (!matches || std::chrono::weekday(day_of(date)).iso_encoding() != unsigned(weekday)) {
+        return none;
+    }
+    return timestamp_of(date);
+}
 
 } // namespace
 
@@ -59,21 +191,13 @@ String date_to_iso(Timestamp time)
 
 String date_to_http(Timestamp time)
 {
-    return date_format(time, http_date);
+    return date_format(time, "%a, %d %b %4Y %H:%M:%S GMT");
 }
 
 Result<Timestamp, DecodeError> date_parse(String const& text)
 {
-    std::string whole = text.to_upper().to_std(), fraction;
-    if (constexpr std::size_t point = 19; whole.find('.') == point) {
-        fraction =
-            whole.substr(point + 1, whole.find_first_not_of("0123456789", point + 1) - point - 1);
-        whole.erase(point, fraction.size() + 1);
-    }
-    fraction.resize(3, '0');
-    for (char const* const pattern :
-         {"%Y-%m-%dT%H:%M:%S%z", "%Y-%m-%d %H:%M:%S%z", "%Y-%m-%d", http_date}) {
-        if (Option<Timestamp> const time = parsed_as(whole, pattern, std::stoi(fraction))) {
+    for (auto const parse : {&parse_rfc_3339, &parse_http_date}) {
+        if (Option<Timestamp> const time = parse(DateScanner(text.view()))) {
             return *time;
         }
     }
