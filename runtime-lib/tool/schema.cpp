@@ -4,6 +4,7 @@
 
 #include <janus/json.hpp>
 
+#include "values/utf8.hpp"
 #include "json/json_reader.hpp"
 
 namespace janus::tool {
@@ -23,7 +24,7 @@ json::value parse(std::string_view text)
 // As Janus prints it: Boost writes 1.5E0.
 std::string text_of(json::value const& value)
 {
-    std::string const text = json::serialize(value);
+    std::string const text = detail::as_utf8(json::serialize(value));
     auto const again = JsonValue::parse(text);
     return again.is_ok() ? again->to_text().to_std() : text;
 }

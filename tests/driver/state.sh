@@ -26,6 +26,7 @@ func main() -> !void do
     if args().is_empty() do
         for number in 0..<300 do Pen("north", number).ask(.Fill)? end
     end
+    Pen(url.decode("caf%E9"), 1).ask(.Fill)? when args() == ["latin1"]
     Pen("north", 7).ask(.Show)?
     cluster.run() when args() == ["stay"]
 end
@@ -93,6 +94,11 @@ run state rm zoo.Pen north 7 --store copy.db
 run state restore dump --store copy.db
 expect_output '1 restored, 299 already there'
 
+# JSON is UTF-8, even if a stored string is not.
+run run zoo.jan --store latin1.db -- latin1
+run state ls zoo.Pen --json --store latin1.db
+expect_output '["caf�",1]'
+
 mkdir next
 changed() { # SED-SCRIPT EXIT-CODE TEXT
     sed "$1" zoo.jan >next/zoo.jan
@@ -106,7 +112,7 @@ changed 's/Plants, Meat/Meat, Plants/' 1 'would be read as `Meat`'
 changed 's/Never, //' 1 'visit.Never: would be unreadable'
 changed 's/weight/mass/' 1 '@was("weight")'
 changed 's/Pen(/Cage(/' 1 '@was("zoo.Pen")'
-changed 's/area: String/area: bool/; s/"north"/true/' 1 'its key has changed'
+changed 's/area: String/area: bool/; s/"north"/true/; /latin1/d' 1 'its key has changed'
 run schema diff zoo.jan zoo.jan
 expect_output ''
 run schema diff dump zoo.jan

@@ -72,6 +72,11 @@ TEST_CASE("carets stand under what they mean", "[diagnostics]")
     CHECK(caret_line("日本", 0, 6) == "    | ^^^^");
 }
 
+TEST_CASE("JSON lines are UTF-8 even if a file name or a message is not", "[diagnostics]")
+{
+    CHECK(json_string("caf\xE9.jan é \xED\xA0") == "\"caf\uFFFD.jan é \uFFFD\uFFFD\"");
+}
+
 TEST_CASE("JSON lines carry place, message and fix", "[diagnostics]")
 {
     SourceSet sources;

@@ -1,5 +1,5 @@
+#include "source/utf8.hpp"
 #include "syntax/lexer/lexer.hpp"
-#include "syntax/lexer/utf8.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -146,7 +146,7 @@ TEST_CASE("lexical mistakes are reported where they are", "[lexer]")
 
 TEST_CASE("invalid UTF-8 is found at its first byte", "[lexer]")
 {
-    using syntax::find_invalid_utf8;
+    using source::find_invalid_utf8;
     CHECK_FALSE(find_invalid_utf8("plain, é, 日本, 😀 and more plain text"));
     CHECK(find_invalid_utf8("\xC0\x80") == 0U);
     CHECK(find_invalid_utf8("abcdefgh\x80") == 8U);

@@ -1,4 +1,5 @@
 #include "diagnostics/render.hpp"
+#include "source/utf8.hpp"
 
 #include <fmt/format.h>
 #include <string_view>
@@ -8,7 +9,7 @@ namespace janus::diagnostics {
 std::string json_string(std::string_view text)
 {
     std::string out = "\"";
-    for (char const character : text) {
+    for (char const character : source::as_utf8(text)) {
         auto const byte = static_cast<unsigned char>(character);
         if (character == '"' || character == '\\') {
             out += '\\';

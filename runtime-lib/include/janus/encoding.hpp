@@ -59,13 +59,14 @@ template <> struct type_info<Url> {
     static constexpr std::string_view name = "Url";
 };
 
-/// Splits an absolute URL (RFC 3986). The scheme is returned in lower case, and the user and the host
-/// are decoded. After the host, non-ASCII characters and any of " < > [ ] ^ ` { | } are accepted and
-/// percent-encoded. Fails for any other departure from the grammar, for a port above 65535, and for
-/// an http, https, ws, wss or ftp URL without a valid host. The error never quotes the text.
+/// Splits an absolute URL (RFC 3986). The scheme is returned in lower case, and the user and the
+/// host are decoded. After the host, non-ASCII characters and any of " < > [ ] ^ ` { | } are
+/// accepted and percent-encoded. Fails for any other departure from the grammar, for a port above
+/// 65535, and for an http, https, ws, wss or ftp URL without a valid host. The error never quotes
+/// the text.
 Result<Url, DecodeError> url_parse(String const& text);
-/// Resolves `reference` against the absolute URL `base` (RFC 3986, section 5.2). Escapes, letter case
-/// and addresses stay as they were written. Fails if either argument is malformed.
+/// Resolves `reference` against the absolute URL `base` (RFC 3986, section 5.2). Escapes, letter
+/// case and addresses stay as they were written. Fails if either argument is malformed.
 Result<String, DecodeError> url_join(String const& base, String const& reference);
 // One component. A `%` that begins no escape is decoded as itself.
 String url_encode(String const& text);

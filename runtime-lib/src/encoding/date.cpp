@@ -112,7 +112,8 @@ Option<Timestamp> timestamp_of(DateFields const& date)
     if (!day_of(date).ok() || date.hour > 23 || date.minute > 59 || date.second > max_second) {
         return none;
     }
-    auto const time = minute + chrono::seconds(date.second) + chrono::milliseconds(date.millisecond);
+    auto const time =
+        minute + chrono::seconds(date.second) + chrono::milliseconds(date.millisecond);
     return Timestamp::from_milliseconds(time.time_since_epoch().count());
 }
 
@@ -144,10 +145,9 @@ Option<Timestamp> parse_rfc_3339(DateScanner text)
                    text.take_number(2, date.month) && text.take("-") &&
                    text.take_number(2, date.day);
     if (matches && !text.at_end()) {
-        matches = (text.take("T") || text.take("t") || text.take(" ")) &&
-                  take_time_of_day(text, date) &&
-                  (!text.take(".") || text.take_fraction(date.millisecond)) &&
-                  take_offset(text, date);
+        matches =
+            (text.take("T") || text.take("t") || text.take(" ")) && take_time_of_day(text, date) &&
+            (!text.take(".") || text.take_fraction(date.millisecond)) && take_offset(text, date);
     }
     return matches && text.at_end() ? timestamp_of(date) : none;
 }

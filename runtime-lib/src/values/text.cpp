@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 #include <janus/values/hash.hpp>
 
+#include "values/utf8.hpp"
+
 namespace janus::detail {
 
 void write_unsigned(std::string& out, u128 value)
@@ -97,6 +99,10 @@ void write_quoted(std::string& out, std::string_view text)
 
 void write_json_text(std::string& out, std::string_view text)
 {
+    if (!is_utf8(text)) {
+        write_json_text(out, as_utf8(text));
+        return;
+    }
     constexpr std::string_view digits = "0123456789abcdef";
     out += '"';
     for (char const letter : text) {

@@ -121,21 +121,21 @@ TEST_CASE("url.join refuses a relative base and malformed arguments", "[url]")
 
 TEST_CASE("url.parse finds every component", "[url]")
 {
-    for (auto const& [text, expected] : Examples{
-             {"http://10.0.0.1.apps.example:8080/x", "http||10.0.0.1.apps.example|8080|/x||"},
-             {"http://1.2.3.4a", "http||1.2.3.4a|80|||"},
-             {"http://1.2.3.256/", "http||1.2.3.256|80|/||"},
-             {"WSS://a:b%40:c@ex%61mple.org:/", "wss|a:b@:c|example.org|443|/||"},
-             {"http://h:00080?a/b?#c/?", "http||h|80||a/b?|c/?"},
-             {"http://h:65535/a%2fb/../c", "http||h|65535|/a%2fb/../c||"},
-             {"http://h:0", "http||h|0|||"},
-             {"http://h#@other/", "http||h|80|||@other/"},
-             {"http://[2001:DB8::1]:81/", "http||2001:DB8::1|81|/||"},
-             {"http://[::ffff:1.2.3.4]", "http||::ffff:1.2.3.4|80|||"},
-             {"http://h/é|?a[]={}", "http||h|80|/%C3%A9%7C|a%5B%5D=%7B%7D|"},
-             {"postgresql://%2Frun%2Fdb/shop", "postgresql||/run/db|0|/shop||"},
-             {"file:///etc/hosts", "file|||0|/etc/hosts||"},
-             {"mailto:ann@example.org", "mailto|||0|ann@example.org||"}}) {
+    for (auto const& [text, expected] :
+         Examples{{"http://10.0.0.1.apps.example:8080/x", "http||10.0.0.1.apps.example|8080|/x||"},
+                  {"http://1.2.3.4a", "http||1.2.3.4a|80|||"},
+                  {"http://1.2.3.256/", "http||1.2.3.256|80|/||"},
+                  {"WSS://a:b%40:c@ex%61mple.org:/", "wss|a:b@:c|example.org|443|/||"},
+                  {"http://h:00080?a/b?#c/?", "http||h|80||a/b?|c/?"},
+                  {"http://h:65535/a%2fb/../c", "http||h|65535|/a%2fb/../c||"},
+                  {"http://h:0", "http||h|0|||"},
+                  {"http://h#@other/", "http||h|80|||@other/"},
+                  {"http://[2001:DB8::1]:81/", "http||2001:DB8::1|81|/||"},
+                  {"http://[::ffff:1.2.3.4]", "http||::ffff:1.2.3.4|80|||"},
+                  {"http://h/é|?a[]={}", "http||h|80|/%C3%A9%7C|a%5B%5D=%7B%7D|"},
+                  {"postgresql://%2Frun%2Fdb/shop", "postgresql||/run/db|0|/shop||"},
+                  {"file:///etc/hosts", "file|||0|/etc/hosts||"},
+                  {"mailto:ann@example.org", "mailto|||0|ann@example.org||"}}) {
         CAPTURE(text);
         CHECK(parts(text) == expected);
     }

@@ -8,6 +8,8 @@
 
 #include <janus/actor.hpp>
 
+#include "observe/log_line.hpp"
+
 using janus::JsonValue;
 
 namespace {
@@ -150,4 +152,13 @@ TEST_CASE("a JSON value is stored as its text", "[json]")
     archive.reads = true;
     other.serialize(archive, 0);
     CHECK(other == value);
+}
+
+TEST_CASE("bytes that are not UTF-8 are written as U+FFFD, in values and in keys", "[json]")
+{
+    janus::HashMap<janus::String, janus::String> const entries{{"caf\xE9", "é\xC3\"\xED\xA0\x80"}};
+    CHECK(janus::json_stringify(entries) == "{\"caf\uFFFD\":\"é\uFFFD\\\"\uFFFD\uFFFD\uFFFD\"}");
+    CHECK(JsonValue::parse(janus::json_pretty(entries).view()).is_ok());
+    CHECK(janus::to_json(entries).kind() == "object");
+    CHECK(JsonValue::parse(janus::detail::json_log_line(janus::LogLevel::info, "\xFF")).is_ok());
 }

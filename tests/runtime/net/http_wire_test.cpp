@@ -150,7 +150,8 @@ TEST_CASE("a request target is a path or a valid URL", "[http]")
     CHECK(response_to("GET http://x?c=/d").ends_with("GET / 0"));
     CHECK(response_to("GET //a/b?c=http://d/e").ends_with("GET //a/b 0"));
     CHECK(response_to("OPTIONS *").ends_with("OPTIONS * 0"));
-    for (std::string const target : {"a?b=http://x/c", "a/b", "http://x:y/c", "http:///c", "a:/b"}) {
+    for (std::string const target :
+         {"a?b=http://x/c", "a/b", "http://x:y/c", "http:///c", "a:/b"}) {
         CAPTURE(target);
         CHECK(response_to("GET " + target).starts_with("HTTP/1.1 400"));
     }

@@ -1,5 +1,5 @@
+#include "source/utf8.hpp"
 #include "syntax/builder/builder.hpp"
-#include "syntax/lexer/utf8.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -66,7 +66,7 @@ Escape unicode_escape(std::string_view text)
         return {close + 1, {}, "this is not a Unicode character"};
     }
     Escape result{close + 1, {}};
-    append_utf8(result.value, value);
+    source::append_utf8(result.value, value);
     return result;
 }
 
@@ -83,7 +83,7 @@ Escape read_escape(std::string_view text)
     default: {
         auto escape = simple_escape(text[1]);
         if (escape.problem != nullptr) {
-            escape.size = 1 + std::min(code_point_size(text[1]), text.size() - 1);
+            escape.size = 1 + std::min(source::code_point_size(text[1]), text.size() - 1);
         }
         return escape;
     }

@@ -1,5 +1,5 @@
+#include "source/utf8.hpp"
 #include "syntax/builder/builder.hpp"
-#include "syntax/lexer/utf8.hpp"
 
 #include <charconv>
 #include <cstdlib>
@@ -182,7 +182,7 @@ ast::Expr* Builder::character(std::uint32_t token)
     if (!value.empty()) {
         // `'\xFF'` is one byte, not the start of a UTF-8 sequence.
         result->code_point =
-            raw_byte ? static_cast<unsigned char>(value[0]) : first_code_point(value);
+            raw_byte ? static_cast<unsigned char>(value[0]) : source::first_code_point(value);
     }
     return result;
 }

@@ -1,7 +1,7 @@
 #include "syntax/lexer/lexer.hpp"
 
+#include "source/utf8.hpp"
 #include "syntax/lexer/state.hpp"
-#include "syntax/lexer/utf8.hpp"
 
 #include <array>
 #include <utility>
@@ -79,7 +79,7 @@ bool Lexer::check_text()
                "NUL byte at offset " + std::to_string(nul) + ": this is not a text file");
         return false;
     }
-    if (auto const invalid = find_invalid_utf8(text_)) {
+    if (auto const invalid = source::find_invalid_utf8(text_)) {
         auto const at = static_cast<std::uint32_t>(*invalid);
         report(Code::L0007, at, at + 1, "invalid UTF-8 at byte offset " + std::to_string(*invalid));
         return false;

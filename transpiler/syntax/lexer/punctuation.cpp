@@ -1,5 +1,5 @@
+#include "source/utf8.hpp"
 #include "syntax/lexer/state.hpp"
-#include "syntax/lexer/utf8.hpp"
 
 #include <algorithm>
 #include <array>
@@ -180,7 +180,7 @@ void Lexer::lex_bad_character()
     if (lex_foreign_string())
         return;
     std::uint32_t const begin = at_;
-    auto const size = static_cast<std::uint32_t>(code_point_size(text_[at_]));
+    auto const size = static_cast<std::uint32_t>(source::code_point_size(text_[at_]));
     std::string const character(text_.substr(begin, size));
     at_ = std::min(at_ + size, static_cast<std::uint32_t>(text_.size()));
     if (character == "$" || character == "\xC2\xA7") {

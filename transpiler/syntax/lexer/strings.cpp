@@ -1,5 +1,5 @@
+#include "source/utf8.hpp"
 #include "syntax/lexer/state.hpp"
-#include "syntax/lexer/utf8.hpp"
 
 #include <algorithm>
 
@@ -130,7 +130,7 @@ void Lexer::lex_character()
             ++end;
         }
     } else if (peek(1) != '\n' && peek(1) != '\0') {
-        end += static_cast<std::uint32_t>(code_point_size(peek(1)));
+        end += static_cast<std::uint32_t>(source::code_point_size(peek(1)));
     }
     if (end < text_.size() && text_[end] == '\'') {
         at_ = end + 1;

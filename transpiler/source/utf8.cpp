@@ -1,8 +1,8 @@
-#include "syntax/lexer/utf8.hpp"
+#include "source/utf8.hpp"
 
 #include <cstring>
 
-namespace janus::syntax {
+namespace janus::source {
 
 namespace {
 
@@ -70,6 +70,16 @@ std::optional<std::size_t> find_invalid_utf8(std::string_view text) noexcept
     return std::nullopt;
 }
 
+std::string as_utf8(std::string_view text)
+{
+    std::string valid;
+    while (auto const invalid = find_invalid_utf8(text)) {
+        valid.append(text.substr(0, *invalid)).append("\uFFFD");
+        text.remove_prefix(*invalid + 1);
+    }
+    return valid.append(text);
+}
+
 std::size_t code_point_size(char lead) noexcept
 {
     auto const byte = static_cast<unsigned char>(lead);
@@ -110,4 +120,4 @@ void append_utf8(std::string& out, std::uint32_t code_point)
     put(0x80U | (code_point & 0x3FU));
 }
 
-} // namespace janus::syntax
+} // namespace janus::source

@@ -6,12 +6,16 @@
 #include <string>
 #include <string_view>
 
-namespace janus::syntax {
+namespace janus::source {
 
-/// UTF-8 as the lexer and the literals need it. Pure; may be called from any thread.
+/// UTF-8 as the lexer, the literals and the diagnostics need it. Pure; may be called from any
+/// thread.
 
 /// The offset of the first byte that does not belong to valid UTF-8, if there is one.
 [[nodiscard]] std::optional<std::size_t> find_invalid_utf8(std::string_view text) noexcept;
+
+/// Returns `text` with U+FFFD in place of each byte that does not belong to valid UTF-8.
+[[nodiscard]] std::string as_utf8(std::string_view text);
 
 /// The length in bytes of the code point that starts with `lead`; 1 for anything odd.
 [[nodiscard]] std::size_t code_point_size(char lead) noexcept;
@@ -21,4 +25,4 @@ namespace janus::syntax {
 
 void append_utf8(std::string& out, std::uint32_t code_point);
 
-} // namespace janus::syntax
+} // namespace janus::source
