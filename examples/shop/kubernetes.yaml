@@ -39,5 +39,7 @@ spec:
           volumeMounts:
             - { name: tls, mountPath: /etc/shop/tls, readOnly: true }
       volumes:
+        # The secret has the keys ca.crt, tls.crt and tls.key. Its certificate names the URI
+        # spiffe://DOMAIN/janus/shop. Mount it without subPath, so that renewals reach the pod.
         - name: tls
           secret: { secretName: shop-tls }

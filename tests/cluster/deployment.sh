@@ -5,6 +5,8 @@ source "$(dirname "$0")/setting.sh"
 unit=$root/examples/shop/shop.service manifest=$root/examples/shop/kubernetes.yaml
 here='s|/etc/shop/||; s|:7471|:0|'
 janusc cert shop tls
+# The folder may also hold a certificate for HTTPS, which the cluster must not take for its own.
+janusc cert test web && cp web/node.pem tls/cert.pem && cp web/node.key tls/key.pem
 
 if command -v systemd-analyze >/dev/null; then
     sed "s|/usr/local/bin/shop|$(command -v shop)|" "$unit" >shop.service
@@ -17,8 +19,14 @@ await test -S notify
 NOTIFY_SOCKET=$work/notify start_node a $(sed -n "$here; s|^ExecStart=/usr/local/bin/||p" "$unit")
 await has_said systemd READY=1
 
+# Kubernetes mounts a secret under its own file names, as links through `..data`.
+mkdir -p secret/..1 && ln -s ..1 secret/..data
+for names in ca.pem:ca.crt node.pem:tls.crt node.key:tls.key; do
+    cp "tls/${names%:*}" "secret/..1/${names#*:}" && ln -s "..data/${names#*:}" secret/
+done
 # shellcheck disable=SC2046
-POD_IP=127.0.0.9 join_node b shop --listen '[::]:0' $(sed -n "$here; s|^ *- --|--|p" "$manifest")
+POD_IP=127.0.0.9 join_node b shop --listen '[::]:0' \
+    $(sed -n "s|/etc/shop/tls|secret|; $here; s|^ *- --|--|p" "$manifest")
 has_said b '^{"time":[0-9]*,"level":"info","message":".* is up at 127.0.0.9:[0-9]*"}$' ||
     give_up "no JSON, or not the pod's address"
 admin=127.0.0.1:$(sed -n 's|.*http://0.0.0.0:\([0-9]*\).*|\1|p' b.log)

@@ -14,7 +14,7 @@ refused "no duration (like 500ms or 30s) (from JANUS_DRAIN)" env JANUS_DRAIN=soo
 echo 'clutser = "shop"' >wrong.toml
 refused "wrong.toml: 'clutser' is no option" shop --config wrong.toml
 refused "is no address" shop --advertise nowhere
-refused "cannot use 'none/ca.pem'" shop --tls none
+refused "cannot use 'none': it has no ca.pem or ca.crt" shop --tls none
 refused "no cluster has used this store" janusc cluster nodes
 
 janusc cert shop tls && janusc cert shop foreign && cp -r tls other && janusc cert other other

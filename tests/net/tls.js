@@ -52,6 +52,24 @@ tests({
     fs.copyFileSync("two/node.key", "one/node.key");
     assert.equal(await run(`net_site get ${url}/size two`), "0");
   },
+  async "both sides take a Kubernetes secret, and a server notices when it is swapped"() {
+    const mount = (version, from) => run(`mkdir -p secret/${version} && cd secret && cp ../${from}/ca.pem ${version}/ca.crt &&
+      cp ../${from}/node.pem ${version}/tls.crt && cp ../${from}/node.key ${version}/tls.key &&
+      ln -s ${version} ..next && mv -T ..next ..data && ln -sf ..data/ca.crt ..data/tls.crt ..data/tls.key . &&
+      touch -d 2020-01-01 ${version} ${version}/*`);
+    await run("janusc cert test three");
+    await mount("..1", "two");
+    const pod = await start("exec net_site secret");
+    const get = (folder) => run(`net_site get https://127.0.0.1:${pod.ports[0]}/size ${folder}`);
+    assert.equal(await get("secret"), "0");
+    await mount("..2", "three");
+    assert.equal(await get("three"), "0");
+    await pod.end();
+  },
+  async "a broken link to the clients' authority is an error, not an open door"() {
+    await run("ln -s nowhere three/clients.pem");
+    assert.match(await run("net_site three"), /cannot use 'three\/clients.pem'/);
+  },
   async "both sides say that a certificate has run out"() {
     await run("openssl req -new -key two/node.key -subj /CN=old -addext subjectAltName=IP:127.0.0.1 -out old.csr");
     await run("openssl x509 -req -in old.csr -copy_extensions copy -CA two/ca.pem -CAkey two/ca.key -days -1 -out one/node.pem");

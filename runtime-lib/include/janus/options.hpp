@@ -25,7 +25,7 @@ struct ClusterOptions {
     std::string advertise;
     // Of /livez, /readyz and /metrics; empty is off.
     std::string admin;
-    // A folder with ca.pem, node.pem and node.key.
+    // A folder with ca.pem, node.pem and node.key, or with ca.crt, tls.crt and tls.key.
     std::string tls;
     // Do without, although other machines can connect.
     bool insecure = false;

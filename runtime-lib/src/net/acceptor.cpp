@@ -2,6 +2,7 @@
 
 #include "actor/pledge.hpp"
 #include "transport/tcp_net.hpp"
+#include "transport/tls_stream.hpp"
 
 namespace janus::detail {
 

@@ -10,6 +10,7 @@
 #include "actor/failure.hpp"
 #include "net/flusher.hpp"
 #include "transport/tcp_net.hpp"
+#include "transport/tls_stream.hpp"
 
 namespace janus::detail {
 

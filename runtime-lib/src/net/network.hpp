@@ -6,7 +6,7 @@
 
 #include "message/node_network.hpp"
 #include "net/connection.hpp"
-#include "net/tls_folder.hpp"
+#include "net/socket_certificates.hpp"
 #include "net/unfinished_messages.hpp"
 
 namespace janus::detail {

@@ -116,7 +116,9 @@ void describe_cluster(CLI::App& app, ClusterOptions& cluster)
     add_address("--listen", cluster.listen, "for other nodes (127.0.0.1:0; PostgreSQL: [::]:7470)");
     add_address("--advertise", cluster.advertise, "where they reach this one");
     add_address("--admin", cluster.admin, "for /livez, /readyz and /metrics");
-    app.add_option("--tls", cluster.tls, "with ca.pem, node.pem and node.key")->type_name("FOLDER");
+    app.add_option("--tls", cluster.tls,
+                   "with ca.pem, node.pem, node.key or ca.crt, tls.crt, tls.key")
+        ->type_name("FOLDER");
     app.add_flag("--insecure", cluster.insecure, "do without, although other machines can connect");
     app.add_option_function<std::string>(
            "--offers",

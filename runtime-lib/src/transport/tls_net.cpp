@@ -2,11 +2,13 @@
 
 #include <utility>
 
+#include <fmt/core.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
 #include <janus/seams.hpp>
 
+#include "transport/tls_folder.hpp"
 #include "transport/tls_stream.hpp"
 
 namespace janus::detail {
@@ -51,35 +53,31 @@ std::string verdict_text(long verdict, std::string const& cluster)
                : X509_verify_cert_error_string(verdict);
 }
 
-// The settings outlive it.
-std::shared_ptr<SSL_CTX> read_context(TlsSettings& settings)
+// `cluster` must outlive the context.
+TlsContext member_context(TlsFolder const& files, std::string& cluster)
 {
-    std::shared_ptr<SSL_CTX> const made(SSL_CTX_new(TLS_method()), &SSL_CTX_free);
+    TlsContext const made(SSL_CTX_new(TLS_method()), &SSL_CTX_free);
     SSL_CTX* const context = made.get();
-    std::string file;
-    auto const path = [&](char const* name) { return (file = settings.folder + name).c_str(); };
-    auto const refuse = [&](std::string const& why) {
-        throw ClusterError("cannot use '" + file + "': " + why + "\nFor a trial, `janusc cert " +
-                           settings.cluster + " FOLDER` makes all three files.");
-    };
-    if (SSL_CTX_load_verify_file(context, path("/ca.pem")) != 1 ||
-        SSL_CTX_use_certificate_chain_file(context, path("/node.pem")) != 1 ||
-        SSL_CTX_use_PrivateKey_file(context, path("/node.key"), SSL_FILETYPE_PEM) != 1 ||
-        SSL_CTX_check_private_key(context) != 1) {
-        refuse(tls_error());
+    std::string const hint = fmt::format("For a trial: janusc cert {} FOLDER", cluster);
+    if (!files.load_authority(context)) {
+        files.refuse_without_authority(hint);
+    }
+    if (!files.load_identity(context, TlsFolder::Use::cluster)) {
+        files.refuse_without_identity(hint);
     }
     std::shared_ptr<X509_STORE_CTX> const own(X509_STORE_CTX_new(), &X509_STORE_CTX_free);
     STACK_OF(X509)* intermediates = nullptr;
     SSL_CTX_get0_chain_certs(context, &intermediates);
     X509_STORE_CTX_init(own.get(), SSL_CTX_get_cert_store(context),
                         SSL_CTX_get0_certificate(context), intermediates);
-    if (path("/node.pem"); verify_member(own.get(), &settings.cluster) != 1) {
-        refuse(verdict_text(X509_STORE_CTX_get_error(own.get()), settings.cluster));
+    if (verify_member(own.get(), &cluster) != 1) {
+        files.refuse(fmt::format("{}. {}",
+                                 verdict_text(X509_STORE_CTX_get_error(own.get()), cluster), hint));
     }
     SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
     SSL_CTX_set_num_tickets(context, 0);
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
-    SSL_CTX_set_cert_verify_callback(context, &verify_member, &settings.cluster);
+    SSL_CTX_set_cert_verify_callback(context, &verify_member, &cluster);
     return made;
 }
 
@@ -121,8 +119,10 @@ private:
 
     Net& plain_;
     TlsSettings settings_;
-    Certificates certificates_{settings_.folder, [this] { return read_context(settings_); },
-                               settings_.warn};
+    Certificates certificates_{
+        settings_.folder,
+        [this](TlsFolder const& files) { return member_context(files, settings_.cluster); },
+        settings_.warn};
 };
 
 } // namespace

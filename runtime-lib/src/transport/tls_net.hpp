@@ -1,5 +1,5 @@
 #pragma once
-// Mutual TLS 1.3 over another Net. Both sides show a certificate of the authority `ca.pem` that
+// Mutual TLS 1.3 over another Net. Both sides show a certificate of the folder's authority that
 // names `spiffe://DOMAIN/janus/CLUSTER`. A new connection reads the files again if they have
 // changed.
 
@@ -8,7 +8,7 @@
 namespace janus::detail {
 
 struct TlsSettings {
-    std::string folder; // with ca.pem, node.pem and node.key
+    std::string folder; // see TlsFolder
     std::string cluster;
     std::function<void(std::string line)> warn; // on the network's thread
 };

@@ -6,6 +6,9 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include "seams/lock.hpp"
+#include "transport/tls_folder.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -159,44 +162,6 @@ std::unique_ptr<Stream> secure(std::unique_ptr<Stream> plain, SSL* session,
     auto made = std::make_shared<TlsSession>(std::move(plain), session);
     made->refused = std::move(refused);
     return std::make_unique<TlsStream>(std::move(made));
-}
-
-std::string tls_error()
-{
-    unsigned long const code = ERR_get_error();
-    char const* const reason = ERR_reason_error_string(code);
-    ERR_clear_error();
-    return reason != nullptr ? reason : std::generic_category().message(ERR_GET_REASON(code));
-}
-
-std::vector<std::filesystem::file_time_type> Certificates::file_times() const
-{
-    std::vector<std::filesystem::file_time_type> times;
-    std::error_code error, ignored;
-    for (std::filesystem::directory_iterator file(folder_, error), end; !error && file != end;
-         file.increment(error)) {
-        times.push_back(file->last_write_time(ignored));
-    }
-    return times;
-}
-
-SSL* Certificates::new_session(bool has_dialled)
-{
-    LockGuard const guard(lock_);
-    auto const now = file_times();
-    try {
-        if (now != read_at_) {
-            context_ = read_();
-            read_at_ = now;
-        }
-    } catch (ClusterError const& error) { // perhaps only half of them are replaced yet
-        if (std::string const text = error.what(); std::exchange(failed_at_, now) != now) {
-            warn_(text.substr(0, text.find('\n')) + "; the former certificates stay in use");
-        }
-    }
-    SSL* const session = SSL_new(context_.get());
-    has_dialled ? SSL_set_connect_state(session) : SSL_set_accept_state(session);
-    return session;
 }
 
 } // namespace janus::detail

@@ -1,0 +1,197 @@
+#include "transport/tls_folder.hpp"
+
+#include <algorithm>
+#include <system_error>
+#include <utility>
+
+#include <fmt/format.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <sys/stat.h>
+
+#include <janus/seams.hpp>
+
+namespace janus::detail {
+
+namespace {
+
+struct IdentityFiles {
+    char const* chain;
+    char const* key;
+};
+
+// In the order that a socket prefers.
+constexpr std::array<IdentityFiles, 4> identity_files{{{"fullchain.pem", "privkey.pem"},
+                                                       {"cert.pem", "key.pem"},
+                                                       {"tls.crt", "tls.key"},
+                                                       {"node.pem", "node.key"}}};
+constexpr std::array authority_files{"ca.pem", "ca.crt"};
+constexpr char const* client_authority_file = "clients.pem";
+
+[[noreturn]] void refuse_path(std::string const& path, std::string const& reason)
+{
+    throw ClusterError(fmt::format("cannot use '{}': {}", path, reason));
+}
+
+// A broken link counts as present, so that it is reported. Otherwise a server whose clients.pem
+// leads nowhere would admit every client.
+bool is_present(std::string const& path)
+{
+    struct stat status;
+    return ::lstat(path.c_str(), &status) == 0;
+}
+
+bool load_trusted(SSL_CTX* context, std::string const& path)
+{
+    if (!is_present(path)) {
+        return false;
+    }
+    if (SSL_CTX_load_verify_file(context, path.c_str()) != 1) {
+        refuse_path(path, tls_error());
+    }
+    return true;
+}
+
+} // namespace
+
+bool TlsFolder::load_identity(SSL_CTX* context, Use use) const
+{
+    auto candidates = identity_files;
+    if (use == Use::cluster) {
+        std::ranges::rotate(candidates, candidates.end() - 1);
+    }
+    for (IdentityFiles const& files : candidates) {
+        std::string const chain = path_ + '/' + files.chain;
+        std::string const key = path_ + '/' + files.key;
+        if (!is_present(chain)) {
+            continue;
+        }
+        if (SSL_CTX_use_certificate_chain_file(context, chain.c_str()) != 1) {
+            refuse_path(chain, tls_error());
+        }
+        if (SSL_CTX_use_PrivateKey_file(context, key.c_str(), SSL_FILETYPE_PEM) != 1 ||
+            SSL_CTX_check_private_key(context) != 1) {
+            refuse_path(key, tls_error());
+        }
+        return true;
+    }
+    return false;
+}
+
+bool TlsFolder::load_authority(SSL_CTX* context) const
+{
+    for (char const* const name : authority_files) {
+        if (load_trusted(context, path_ + '/' + name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool TlsFolder::load_client_authority(SSL_CTX* context) const
+{
+    return load_trusted(context, path_ + '/' + client_authority_file);
+}
+
+void TlsFolder::refuse(std::string const& reason) const
+{
+    refuse_path(path_, reason);
+}
+
+void TlsFolder::refuse_without_identity(std::string const& hint) const
+{
+    std::vector<char const*> names;
+    for (IdentityFiles const& files : identity_files) {
+        names.push_back(files.chain);
+    }
+    refuse(fmt::format("it has no certificate ({}). {}", fmt::join(names, ", "), hint));
+}
+
+void TlsFolder::refuse_without_authority(std::string const& hint) const
+{
+    refuse(fmt::format("it has no {}. {}", fmt::join(authority_files, " or "), hint));
+}
+
+// Modification times would not do, because a copied or swapped file may keep its own.
+TlsFolder::Version TlsFolder::version() const
+{
+    Version version;
+    auto const add = [&](char const* name) {
+        std::string const path = path_ + '/' + name;
+        struct stat status = {};
+        if (::lstat(path.c_str(), &status) == 0 && S_ISLNK(status.st_mode)) {
+            ::stat(path.c_str(), &status); // a broken link keeps the status of the link itself
+        }
+        version.push_back({static_cast<std::int64_t>(status.st_dev),
+                           static_cast<std::int64_t>(status.st_ino), status.st_size,
+                           status.st_ctim.tv_sec, status.st_ctim.tv_nsec});
+    };
+    for (IdentityFiles const& files : identity_files) {
+        add(files.chain);
+        add(files.key);
+    }
+    std::ranges::for_each(authority_files, add);
+    add(client_authority_file);
+    return version;
+}
+
+Certificates::Certificates(std::string folder, Load load, Warn warn)
+    : folder_(std::move(folder)), load_(std::move(load)), warn_(std::move(warn))
+{
+    reload();
+}
+
+// Kubernetes swaps all files of a secret at once, but we read them one by one. A load that a swap
+// has interrupted may mix old files with new ones, so it is repeated.
+void Certificates::reload()
+{
+    constexpr int max_attempts = 3; // so that a folder that keeps changing cannot block the thread
+    for (int attempt = 1;; ++attempt) {
+        TlsFolder::Version const version = folder_.version();
+        auto const is_final = [&] {
+            return attempt == max_attempts || folder_.version() == version;
+        };
+        try {
+            if (TlsContext const context = load_(folder_); is_final()) {
+                context_ = context;
+                loaded_version_ = version;
+                return;
+            }
+        } catch (ClusterError const&) {
+            if (is_final()) {
+                throw;
+            }
+        }
+    }
+}
+
+SSL* Certificates::new_session(bool has_dialled)
+{
+    LockGuard const guard(lock_);
+    if (TlsFolder::Version const version = folder_.version(); version != loaded_version_) {
+        try {
+            reload();
+        } catch (ClusterError const& error) { // perhaps only some of the files are replaced yet
+            if (std::exchange(warned_version_, version) != version) {
+                warn_(fmt::format("{}; the former certificates stay in use", error.what()));
+            }
+        }
+    }
+    SSL* const session = SSL_new(context_.get());
+    if (has_dialled) {
+        SSL_set_connect_state(session);
+    } else {
+        SSL_set_accept_state(session);
+    }
+    return session;
+}
+
+std::string tls_error()
+{
+    unsigned long const code = ERR_get_error();
+    char const* const reason = ERR_reason_error_string(code);
+    ERR_clear_error();
+    return reason != nullptr ? reason : std::generic_category().message(ERR_GET_REASON(code));
+}
+
+} // namespace janus::detail

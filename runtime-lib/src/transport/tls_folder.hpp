@@ -1,0 +1,86 @@
+#pragma once
+// A folder of certificates, as `tls:` of a socket and `--tls` of a cluster name one. Only this file
+// knows what the files in such a folder are called.
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <openssl/types.h>
+
+#include "seams/lock.hpp"
+
+namespace janus::detail {
+
+using TlsContext = std::shared_ptr<SSL_CTX>;
+using Warn = std::function<void(std::string line)>;
+
+/// Loads the files of a folder into OpenSSL contexts. The files may have the names that certbot,
+/// Kubernetes or `janusc cert` give them, and may be symbolic links. Each `load_` method returns
+/// false if the folder has no such file, and throws ClusterError if the file cannot be used.
+class TlsFolder {
+public:
+    /// Decides between several certificates in one folder: a cluster prefers `node.pem`, and a
+    /// socket prefers any other.
+    enum class Use { socket, cluster };
+    /// The device, inode, size and change time (seconds and nanoseconds) of each file.
+    using Version = std::vector<std::array<std::int64_t, 5>>;
+
+    explicit TlsFolder(std::string path) : path_(std::move(path)) {}
+
+    std::string const& path() const { return path_; }
+
+    /// Loads the certificate chain that this side presents, and its private key.
+    bool load_identity(SSL_CTX* context, Use use) const;
+    /// Loads the authority that signs the servers, or the nodes of a cluster.
+    bool load_authority(SSL_CTX* context) const;
+    /// Loads the authority whose certificates a server demands of its clients.
+    bool load_client_authority(SSL_CTX* context) const;
+
+    /// Throws a ClusterError that names the folder.
+    [[noreturn]] void refuse(std::string const& reason) const;
+    /// Throws a ClusterError that lists the names a certificate may have, followed by `hint`.
+    [[noreturn]] void refuse_without_identity(std::string const& hint) const;
+    /// Throws a ClusterError that lists the names an authority may have, followed by `hint`.
+    [[noreturn]] void refuse_without_authority(std::string const& hint) const;
+
+    /// Returns a value that changes whenever one of the files is written, replaced, added or
+    /// removed.
+    Version version() const;
+
+private:
+    std::string path_;
+};
+
+/// Keeps the context that was made from a folder, and makes it again when the folder has changed.
+/// Any thread may use it.
+class Certificates {
+public:
+    using Load = std::function<TlsContext(TlsFolder const&)>;
+
+    /// Calls `load` and passes its ClusterError on. When a later call fails, `warn` is told once
+    /// and the former context stays in use.
+    Certificates(std::string folder, Load load, Warn warn);
+
+    /// Returns a new session, which the caller owns. It is the client's side if `has_dialled`.
+    SSL* new_session(bool has_dialled);
+
+private:
+    void reload();
+
+    TlsFolder const folder_;
+    Load const load_;
+    Warn const warn_;
+    Lock lock_;
+    TlsFolder::Version loaded_version_; // of the files that `context_` was made from
+    TlsFolder::Version warned_version_; // of the files that last failed to load
+    TlsContext context_;
+};
+
+/// Returns the reason for this thread's OpenSSL error, and clears the error queue.
+std::string tls_error();
+
+} // namespace janus::detail
