@@ -8,6 +8,7 @@
 #include "grain/stored_state.hpp"
 #include "seams/real_world.hpp"
 #include "store/checksum.hpp"
+#include "store/store_address.hpp"
 
 namespace janus::tool {
 
@@ -43,10 +44,11 @@ bool make_whole(StoreKey const& key, StoreRow& row)
 
 OpenStore::OpenStore(std::string const& where, bool may_create)
 {
-    if (where.empty() || where == "memory") {
+    detail::StoreKind const kind = detail::store_kind(where);
+    if (where.empty() || kind == detail::StoreKind::memory) {
         throw Problem("which store? Name a file or postgresql://… with --store or JANUS_STORE");
     }
-    if (!may_create && where.find("://") == where.npos && !std::filesystem::exists(where)) {
+    if (!may_create && kind == detail::StoreKind::file && !std::filesystem::exists(where)) {
         throw Problem("there is no store '" + where + "'");
     }
     store_ = open_store(where, "janusc");

@@ -65,6 +65,8 @@ refused "no field 'age'" set zoo.Pen north 7 star.age 1
 refused 'a word for each part' get zoo.Pen north
 refused 'nothing is stored' rm zoo.Pen south -7
 refused "no type 'Pen'" ls Pen
+refused 'neither a file nor a URL' ls --store 'host=db password=hunter2'
+! grep hunter2 error || fail "$called shows the password"
 
 coproc { exec "$janusc" run zoo.jan -- stay; }
 program=$COPROC_PID

@@ -6,7 +6,7 @@
 #include <fmt/core.h>
 
 #include "observe/log_line.hpp"
-#include "store/postgresql/server_fault.hpp"
+#include "store/store_address.hpp"
 
 namespace janus::detail {
 
@@ -104,7 +104,7 @@ void OptionSources::print_if_asked() const
         auto const origin = origins_.find(option->get_name());
         fmt::print("{:40} # {}\n",
                    key_of(option) + " = " +
-                       json_quoted(value.starts_with("postgres") ? shown_url(value) : value),
+                       json_quoted(store_without_passwords(value).value_or("invalid://")),
                    origin != origins_.end() ? origin->second
                    : is_given               ? "command line"
                                             : "default");

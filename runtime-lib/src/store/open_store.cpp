@@ -7,6 +7,7 @@
 #include <janus/store.hpp>
 
 #include "store/sqlite/sqlite_store.hpp"
+#include "store/store_address.hpp"
 
 namespace janus {
 
@@ -42,13 +43,6 @@ std::string default_path(std::string const& program)
     return (folder / "store.db").string();
 }
 
-// Another kind of URL, or libpq's `host=… dbname=…`.
-bool is_meant_for_a_server(std::string_view where)
-{
-    std::size_t const sign = where.find_first_not_of("abcdefghijklmnopqrstuvwxyz_+");
-    return sign != where.npos && (where[sign] == '=' || where.substr(sign).starts_with("://"));
-}
-
 } // namespace
 
 std::unique_ptr<Store> open_sqlite_store(std::string const& path)
@@ -58,15 +52,12 @@ std::unique_ptr<Store> open_sqlite_store(std::string const& path)
 
 std::unique_ptr<Store> open_store(std::string const& where, std::string const& program)
 {
-    if (where == "memory" || where == ":memory:") {
+    detail::StoreKind const kind = detail::store_kind(where);
+    if (kind == detail::StoreKind::memory) {
         return open_memory_store();
     }
-    if (where.starts_with("postgresql://") || where.starts_with("postgres://")) {
+    if (kind == detail::StoreKind::postgresql) {
         return open_postgresql_store(where);
-    }
-    if (is_meant_for_a_server(where)) { // and not shown, since it may hold a password
-        throw StoreError("the store is neither a file nor a URL of PostgreSQL\n"
-                         "Write postgresql://USER@HOST:PORT/DATABASE, or ./NAME for a file.");
     }
     return open_sqlite_store(where.empty() ? default_path(program) : where);
 }

@@ -183,9 +183,8 @@ TEST_CASE("a server that cannot be used is refused with the remedy", "[store]")
     CHECK_THROWS_WITH(server.open(), Contains("loses acknowledged writes"));
     server.tell("sql", "UPDATE janus_format SET version = 99");
     CHECK_THROWS_WITH(server.open(), Contains("newer Janus"));
-    for (char const* const url :
-         {"postgresql://ann:secret@/shop?host=/nowhere",
-          "postgresql:///shop?host=/nowhere&password=secret", "postgresql://ann:secret@[/shop"}) {
+    for (char const* const url : {"postgresql://ann:secret@/shop?host=/nowhere",
+                                  "postgresql:///shop?host=/nowhere&password=secret"}) {
         CHECK_THROWS_WITH(janus::open_store(url, ""), Contains("shop") && !Contains("secret"));
     }
 }

@@ -31,6 +31,8 @@ class Libpq {
 
 public:
     decltype(&PQconnectdbParams) const connectdbParams = find("PQconnectdbParams");
+    decltype(&PQconninfoParse) const conninfoParse = find("PQconninfoParse");
+    decltype(&PQconninfoFree) const conninfoFree = find("PQconninfoFree");
     decltype(&PQfinish) const finish = find("PQfinish");
     decltype(&PQstatus) const status = find("PQstatus");
     decltype(&PQerrorMessage) const errorMessage = find("PQerrorMessage");

@@ -6,6 +6,7 @@
 #include "seams/threads.hpp"
 #include "store/batching_store.hpp"
 #include "store/postgresql/batch.hpp"
+#include "store/postgresql/connection_url.hpp"
 #include "store/postgresql/postgresql_members.hpp"
 #include "store/postgresql/schema.hpp"
 #include "store/postgresql/server_fault.hpp"
@@ -26,7 +27,7 @@ class PostgresqlStore final : public BatchingStore {
 public:
     // With its changes a state may take twice as much, and no value exceeds 1 GB.
     explicit PostgresqlStore(std::string const& url)
-        : BatchingStore(shown_url(url), std::size_t{256} << 20), url_(url)
+        : BatchingStore(url_without_passwords(url), std::size_t{256} << 20), url_(url)
     {
         auto const refuse = [this](std::string const& why, std::string const& remedy) {
             throw StoreError("cannot use store '" + name() + "': " + why + "\n" + remedy);
@@ -40,7 +41,7 @@ public:
             renewed_owner_ = owner_ = new_owner(*server_);
             begin_session(*server_, owner_);
         } catch (PostgresError const& error) {
-            refuse(cause_of(error, url), remedy_for(error));
+            refuse(cause_of(error), remedy_for(error));
         }
         start();
         // Without a session this process counts as dead, so an idle one must notice the loss too.

@@ -1,17 +1,10 @@
 #include "store/postgresql/server_fault.hpp"
 
-namespace janus::detail {
+#include <fmt/core.h>
 
-std::string shown_url(std::string url)
-{
-    std::size_t const user = url.find("//") + 2;
-    url = url.substr(0, url.find("password="));
-    if (std::size_t const at = url.rfind('@'), colon = url.find(':', user);
-        at != url.npos && colon < at) {
-        url.erase(colon, at - colon);
-    }
-    return url.substr(0, url.find('?'));
-}
+#include "store/postgresql/connection_url.hpp"
+
+namespace janus::detail {
 
 std::string remedy_for(PostgresError const& error)
 {
@@ -30,19 +23,16 @@ std::string remedy_for(PostgresError const& error)
     return error.state == "53100" ? "Free some space on the server." : "See the server's log.";
 }
 
-// libpq quotes a URL that it cannot read.
-std::string cause_of(PostgresError const& error, std::string const& url)
+std::string cause_of(PostgresError const& error)
 {
-    std::string text = error.what();
-    if (std::size_t const at = text.find(url); at != text.npos) {
-        text.replace(at, url.size(), shown_url(url));
-    }
+    std::string const text = error.what();
     return text.substr(0, text.find('\n'));
 }
 
 std::string line_about(std::string const& url, PostgresError const& error)
 {
-    return "store '" + shown_url(url) + "': " + cause_of(error, url) + ". " + remedy_for(error);
+    return fmt::format("store '{}': {}. {}", url_without_passwords(url), cause_of(error),
+                       remedy_for(error));
 }
 
 } // namespace janus::detail

@@ -5,11 +5,10 @@
 
 namespace janus::detail {
 
-std::string shown_url(std::string url);
-// One line.
-std::string cause_of(PostgresError const& error, std::string const& url);
+// The first line of the error.
+std::string cause_of(PostgresError const& error);
 std::string remedy_for(PostgresError const& error);
-// All three, for the log.
+// The URL without its passwords, the cause and the remedy, as one line for the log.
 std::string line_about(std::string const& url, PostgresError const& error);
 
 } // namespace janus::detail

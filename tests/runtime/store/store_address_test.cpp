@@ -1,0 +1,62 @@
+// What --store names, and that no message about it shows a password.
+
+#include <catch2/catch.hpp>
+
+#include <janus/store.hpp>
+
+#include "store/store_address.hpp"
+
+namespace store_address_test {
+
+using Catch::Contains;
+using janus::detail::store_kind;
+using janus::detail::store_without_passwords;
+using janus::detail::StoreKind;
+
+TEST_CASE("a misspelt URL or a connection string is not taken for a file", "[store]")
+{
+    for (char const* const address :
+         {"Postgresql://ann:hunter@db", " postgresql://db", "\"postgresql://db\"", "postgres:/db",
+          "postgresql:shop", "postgresql//ann:hunter@db", "jdbc:postgresql://db", "ann:hunter@db",
+          "db/shop?password=hunter", "Host=db;Password=hunter", "host = db", "file:shop.db",
+          "--serve"}) {
+        CAPTURE(address);
+        CHECK_THROWS_WITH(janus::open_store(address, ""),
+                          Contains("neither a file nor a URL") && !Contains("hunter"));
+    }
+    for (char const* const address : {"shop#1.db", "ann@home.db", "./a:b=c@d", "data/10:00.db"}) {
+        CHECK(store_kind(address) == StoreKind::file);
+    }
+}
+
+TEST_CASE("a URL is shown with everything but its passwords", "[store]")
+{
+    CHECK(store_without_passwords("postgres://ann:a:b?#%40@[::1]:1,db:2/shop") ==
+          "postgres://ann@[::1]:1,db:2/shop");
+    CHECK(store_without_passwords(
+              "postgresql://db/shop?sslpassword=a@b&user=ann@corp&pass%77ord=c") ==
+          "postgresql://db/shop?user=ann@corp");
+}
+
+TEST_CASE("no error of PostgreSQL's client shows a piece of a password", "[store]")
+{
+    for (std::string const middle :
+         {"",  "#", "@", "/", "?", "%",  "%4", "%00", " ",   "'",   "\"", "\\",
+          ":", "&", "=", ",", "[", "\n", "@/", "/?",  "?a=", "&a=", "@[", "://"}) {
+        std::string const password = "hunter" + middle + "swordfish";
+        for (std::string const& url : {"postgresql://ann:" + password + "@%2Fnowhere/shop",
+                                       "postgresql://ann:" + password + "@[/shop",
+                                       "postgresql:///shop?host=/nowhere&password=" + password,
+                                       "postgresql://%2Fnowhere?sslpassword=" + password,
+                                       "postgresql://%2Fnowhere:1?password=" + password,
+                                       "postgresql://%2Fnowhere/shop&password=" + password}) {
+            CAPTURE(url);
+            CHECK_THROWS_WITH(janus::open_store(url, ""),
+                              !Contains("hunter") && !Contains("swordfish"));
+            CHECK_THAT(store_without_passwords(url).value_or(""),
+                       !Contains("hunter") && !Contains("swordfish"));
+        }
+    }
+}
+
+} // namespace store_address_test
