@@ -81,4 +81,19 @@ expect_code 1 'error[W0006]'
 run run partial.jan --cluster shop
 expect_code 2 'Options of the program stand behind --'
 
+# A store in the wrong place is not shown, because it may contain a password.
+url=postgresql://ann:hunter2@db/shop
+for words in "$url" "--store=$url state ls" "state $url ls" "state ls $url" "state ls --stor=$url" \
+    "cluster nodes --store postgresql://ann:a hunter2@db $url" "run partial.jan $url" \
+    "check partial.jan --store=$url" "run partial.jan --password=hunter2"; do
+    # shellcheck disable=SC2086
+    run $words
+    expect_code 2
+    ! grep hunter2 output error || fail "$called shows the password"
+done
+run run partial.jan --store ''
+expect_code 2 '--store: is empty'
+JANUS_STORE=other.db run state ls --store ''
+expect_code 2 '--store: is empty'
+
 finish

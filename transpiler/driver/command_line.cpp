@@ -1,11 +1,13 @@
 #include "driver/command_line.hpp"
 
 #include "driver/building/warning_flags.hpp"
+#include "driver/store_arguments.hpp"
 #include "driver/tool_options.hpp"
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <charconv>
+#include <fmt/core.h>
 #include <utility>
 
 namespace janus::driver {
@@ -162,6 +164,7 @@ void add_program_options(CLI::App& command, CommandLine& line)
 {
     std::string const group = "Program";
     command.add_option("--store", line.store, "Where grains are kept (default: in memory)")
+        ->check(&store_problem)
         ->group(group)
         ->type_name("FILE");
     auto const mode = [&](std::string const& name, BuildMode chosen, std::string const& help) {
@@ -340,10 +343,24 @@ std::optional<Finished> missing_command(CLI::App const& app,
     return std::nullopt;
 }
 
+/// Finds a URL in the place of a file, a type or a node. Only the keys of grains may be URLs.
+std::optional<std::string> misplaced_url(CommandLine const& line)
+{
+    std::vector<std::string> names = line.options.load.files;
+    if (!line.operands.empty())
+        names.push_back(line.operands.front());
+    for (std::string const& name : names)
+        if (name.find("://") != std::string::npos)
+            return name;
+    return std::nullopt;
+}
+
 std::optional<std::string> apply(OptionWords const& words, CommandLine& line)
 {
     using diagnostics::Code;
     Options& options = line.options;
+    if (auto const url = misplaced_url(line))
+        return fmt::format("'{}' is a URL; to name a store, write --store before it", *url);
     options.out_folder = line.out_folder;
     bool const runs_tests = line.command == Command::test || words.tests;
     options.load.emit_imports = line.command == Command::run || line.command == Command::test;
@@ -369,9 +386,7 @@ std::optional<std::string> apply(OptionWords const& words, CommandLine& line)
     return std::nullopt;
 }
 
-} // namespace
-
-std::variant<CommandLine, Finished> parse_command_line(std::vector<std::string> arguments)
+std::variant<CommandLine, Finished> parse_arguments(std::vector<std::string> arguments)
 {
     CommandLine line;
     OptionWords words;
@@ -411,6 +426,16 @@ std::variant<CommandLine, Finished> parse_command_line(std::vector<std::string> 
     if (auto const problem = apply(words, line))
         return wrong_use(*problem, command);
     return line;
+}
+
+} // namespace
+
+std::variant<CommandLine, Finished> parse_command_line(std::vector<std::string> arguments)
+{
+    auto parsed = parse_arguments(arguments);
+    if (auto* const finished = std::get_if<Finished>(&parsed))
+        finished->error = without_passwords(finished->error, arguments);
+    return parsed;
 }
 
 } // namespace janus::driver

@@ -1,5 +1,7 @@
 #include "driver/tool_options.hpp"
 
+#include "driver/store_arguments.hpp"
+
 #include <utility>
 
 namespace janus::driver {
@@ -34,6 +36,7 @@ void add_store(CLI::App& command, CommandLine& line)
 {
     command.callback([&line] { line.command = Command::state; });
     command.add_option("--store", line.store, "A file or postgresql://... (default: JANUS_STORE)")
+        ->check(&store_problem)
         ->type_name("WHERE");
 }
 
