@@ -10,6 +10,7 @@ find_package(ZLIB REQUIRED)
 find_package(uriparser 0.9.7 CONFIG REQUIRED COMPONENTS char)
 find_package(fmt 9 CONFIG REQUIRED)
 find_package(CLI11 2.1 CONFIG REQUIRED)
+find_package(tomlplusplus 3.3 CONFIG REQUIRED)
 find_package(pegtl 3.2 CONFIG REQUIRED)
 
 # gcc brings a library that finds the places of a backtrace; every compiler links it, but only gcc

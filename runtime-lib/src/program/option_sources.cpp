@@ -1,41 +1,82 @@
 #include "program/option_sources.hpp"
 
 #include <filesystem>
-#include <optional>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
+
+#include <janus/string.hpp>
 
 #include "observe/log_line.hpp"
 #include "store/store_address.hpp"
+#include "values/utf8.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-std::string key_of(CLI::Option const* option)
+std::string key_of(CLI::Option const& option)
 {
-    std::string key = option->get_name().substr(2);
+    std::string key = option.get_name().substr(2);
     std::ranges::replace(key, '-', '_');
     return key;
 }
 
-std::optional<std::string> given(std::vector<std::string> const& words, std::string const& name)
+ConfigType config_type_of(CLI::Option const& option)
 {
-    for (std::size_t i = 0; i < words.size(); ++i) {
-        if (words[i] == name) {
-            return i + 1 < words.size() ? words[i + 1] : "";
-        }
-        if (words[i].starts_with(name + '=')) {
-            return words[i].substr(name.size() + 1);
-        }
+    if (option.get_items_expected_max() != 1) {
+        return option.get_items_expected_max() == 0 ? ConfigType::boolean : ConfigType::list;
     }
-    return std::nullopt;
+    if (option.get_type_name() == "COUNT") {
+        return ConfigType::integer;
+    }
+    return option.get_type_name() == "TIME" ? ConfigType::duration : ConfigType::string;
 }
 
-std::string variable(std::string const& name)
+// Returns the empty string if the option has no default that could be written down.
+std::string default_of(CLI::Option const& option)
+{
+    return config_type_of(option) == ConfigType::boolean ? "false" : option.get_default_str();
+}
+
+// An empty variable counts as not set.
+std::optional<std::string> variable(std::string const& name)
 {
     char const* const value = std::getenv(name.c_str());
-    return value != nullptr ? value : "";
+    return value != nullptr && *value != '\0' ? std::optional<std::string>(value) : std::nullopt;
+}
+
+// A JSON string is a basic string of TOML, except that TOML does not allow a literal DEL.
+std::string toml_quoted(std::string const& text)
+{
+    return String(json_quoted(text)).replace("\x7F", "\\u007f").to_std();
+}
+
+// Returns the value of an option that is set, as TOML. `omits_password` is set if something is left
+// out.
+std::string toml_value(CLI::Option const& option, bool& omits_password)
+{
+    ConfigType const type = config_type_of(option);
+    if (type == ConfigType::boolean) {
+        return option.as<bool>() ? "true" : "false";
+    }
+    if (type == ConfigType::integer) {
+        return std::to_string(option.as<std::int64_t>());
+    }
+    std::vector<std::string> strings;
+    for (std::string const& value : option.results()) {
+        bool const is_store = key_of(option) == "store" || value.starts_with("postgres");
+        // An invalid store must be refused when it is read back, and not be taken for a file.
+        std::string const shown =
+            is_store ? store_without_passwords(value).value_or("invalid://") : value;
+        if (!is_utf8(shown)) {
+            throw ConfigError(fmt::format("{}: the value is not UTF-8, so TOML cannot express it",
+                                          option.get_name()));
+        }
+        omits_password = omits_password || shown != value;
+        strings.push_back(toml_quoted(shown));
+    }
+    return type == ConfigType::list ? fmt::format("[{}]", fmt::join(strings, ", "))
+                                    : strings.back();
 }
 
 } // namespace
@@ -43,54 +84,110 @@ std::string variable(std::string const& name)
 OptionSources::OptionSources(CLI::App& app)
     : options_(app.get_options([](CLI::Option* option) { return option->get_configurable(); }))
 {
-    app.add_option("--config", "in place of ./janus.toml")->type_name("FILE");
+    app.add_option_function<std::string>(
+           "--config", [this](std::string const& path) { config_option_ = path; },
+           "in place of ./janus.toml")
+        ->type_name("FILE");
     app.add_flag("--print-config", prints_, "show each value and where it comes from");
 }
 
-std::map<std::string, std::string> OptionSources::read_file(std::string const& path) const
+std::optional<std::string> OptionSources::config_path() const
 {
-    std::map<std::string, std::string> values;
-    for (CLI::ConfigItem const& item : CLI::ConfigTOML().from_file(path)) {
-        if (std::ranges::count(options_, item.fullname(), &key_of) == 0) {
-            throw CLI::ValidationError(path,
-                                       "'" + (item.parents.empty() ? item.name : item.parents[0]) +
-                                           "' is no option; write lines like log_level = \"warn\"");
-        }
-        values[item.name] = CLI::detail::join(item.inputs);
+    if (auto const named = config_option_ ? config_option_ : variable("JANUS_CONFIG")) {
+        return named;
     }
-    return values;
+    // A broken link is reported, because the program would otherwise start on the default store.
+    std::error_code ignored;
+    if (std::filesystem::exists(std::filesystem::symlink_status("janus.toml", ignored))) {
+        return "janus.toml";
+    }
+    return std::nullopt;
 }
 
-void OptionSources::complete(std::vector<std::string>& words)
+void OptionSources::complete()
 {
-    std::string path = given(words, "--config").value_or(variable("JANUS_CONFIG"));
-    if (std::error_code ignored; path.empty() && std::filesystem::exists("janus.toml", ignored)) {
-        path = "janus.toml";
-    }
-    auto in_file = path.empty() ? std::map<std::string, std::string>() : read_file(path);
+    std::map<std::string, ConfigType> types;
     for (CLI::Option const* const option : options_) {
-        std::string origin = "JANUS_" + key_of(option);
-        std::ranges::transform(origin, origin.begin(),
-                               [](char one) { return char(std::toupper(one)); });
-        std::string value = variable(origin);
-        if (value.empty()) {
-            value = in_file[key_of(option)];
-            origin = path;
+        types[key_of(*option)] = config_type_of(*option);
+    }
+    std::optional<std::string> const path = config_path();
+    auto const in_file =
+        path ? read_config_file(*path, types) : std::map<std::string, ConfigEntry>();
+    for (CLI::Option* const option : options_) {
+        if (option->count() != 0) {
+            continue;
         }
-        if (value.empty() && key_of(option) == "store") { // as `janusc run` sets it
-            value = variable(origin = "JANUS_DEFAULT_STORE");
-        }
-        if (!value.empty() && !given(words, option->get_name())) {
-            words.insert(words.begin(), option->get_name() + '=' + value);
-            origins_[option->get_name()] = origin;
+        std::string const key = key_of(*option);
+        std::string const name = "JANUS_" + String(key).to_upper().to_std();
+        if (auto const value = variable(name)) {
+            set(*option, {*value}, {name});
+        } else if (auto const entry = in_file.find(key); entry != in_file.end()) {
+            set(*option, entry->second.values, {*path, entry->second.line});
+        } else if (auto const store = variable("JANUS_DEFAULT_STORE"); store && key == "store") {
+            set(*option, {*store}, {"JANUS_DEFAULT_STORE"}); // `janusc run` sets this variable
         }
     }
 }
 
-std::string OptionSources::origin_of(std::string const& complaint) const
+void OptionSources::set(CLI::Option& option, std::vector<std::string> const& values, Origin origin)
 {
-    auto const found = origins_.find(complaint.substr(0, complaint.find(':')));
-    return found == origins_.end() ? "" : " (from " + found->second + ')';
+    origins_[option.get_name()] = std::move(origin);
+    // A value that repeats the default does not count as given. A file that --print-config wrote
+    // can thus mention the options of a cluster without --cluster.
+    std::string const fallback = default_of(option);
+    if (!fallback.empty() && values == std::vector{fallback}) {
+        return;
+    }
+    try {
+        if (option.add_result(values); option.count() != 0) {
+            option.run_callback();
+        }
+    } catch (CLI::ConversionError const&) { // its message does not begin with the option's name
+        throw ConfigError(
+            message_of(CLI::ValidationError(option.get_name(), "the value is not valid")));
+    } catch (CLI::Error const& error) {
+        throw ConfigError(message_of(error));
+    }
+}
+
+std::string OptionSources::message_of(CLI::Error const& error) const
+{
+    std::string message = error.what();
+    std::string const subject = message.substr(0, message.find(':'));
+    if (may_contain_password(message)) {
+        message = fmt::format(
+            "{}: the value is not valid, and is not shown because it may contain a password",
+            subject);
+    }
+    auto const found = origins_.find(subject);
+    if (found == origins_.end()) {
+        return message;
+    }
+    auto const& [name, line] = found->second;
+    return line == 0 ? fmt::format("{} (from {})", message, name)
+                     : fmt::format("{}:{}: {}", name, line, message);
+}
+
+std::string OptionSources::printed_line(CLI::Option const& option) const
+{
+    std::string const key = key_of(option);
+    std::string const fallback = default_of(option);
+    bool omits_password = false;
+    std::string setting = fmt::format("# {} is not set", key);
+    if (option.count() != 0) {
+        setting = fmt::format("{} = {}", key, toml_value(option, omits_password));
+    } else if (!fallback.empty()) {
+        ConfigType const type = config_type_of(option);
+        bool const is_bare = type == ConfigType::boolean || type == ConfigType::integer;
+        setting = fmt::format("{} = {}", key, is_bare ? fallback : toml_quoted(fallback));
+    }
+    std::string source = option.count() != 0 ? "command line" : "default";
+    if (auto const origin = origins_.find(option.get_name()); origin != origins_.end()) {
+        source = toml_quoted(origin->second.name); // a file name could otherwise end the comment
+        source = source.substr(1, source.size() - 2);
+    }
+    return fmt::format("{:40} # {}{}\n", setting, source,
+                       omits_password ? "; passwords are left out" : "");
 }
 
 void OptionSources::print_if_asked() const
@@ -98,17 +195,11 @@ void OptionSources::print_if_asked() const
     if (!prints_) {
         return;
     }
+    std::string text;
     for (CLI::Option const* const option : options_) {
-        bool const is_given = option->count() != 0;
-        std::string const value = is_given ? option->results().back() : option->get_default_str();
-        auto const origin = origins_.find(option->get_name());
-        fmt::print("{:40} # {}\n",
-                   key_of(option) + " = " +
-                       json_quoted(store_without_passwords(value).value_or("invalid://")),
-                   origin != origins_.end() ? origin->second
-                   : is_given               ? "command line"
-                                            : "default");
+        text += printed_line(*option);
     }
+    fmt::print("{}", text);
     std::exit(0);
 }
 

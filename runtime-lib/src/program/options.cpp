@@ -5,12 +5,15 @@
 #include <iostream>
 #include <map>
 #include <optional>
+#include <span>
 
 #include <CLI/CLI.hpp>
+#include <fmt/core.h>
 #include <janus/version.hpp>
 
 #include "program/command_line.hpp"
 #include "program/option_sources.hpp"
+#include "store/store_address.hpp"
 #include "transport/tcp_net.hpp"
 
 namespace janus {
@@ -53,6 +56,20 @@ CLI::Option* add_duration(CLI::App& app, std::string const& name, Duration& targ
         })
         ->type_name("TIME")
         ->default_str(std::to_string(target.millis() / 1'000) + 's');
+}
+
+// Adds an option whose values are separated by commas, or are an array in janus.toml.
+CLI::Option* add_list(CLI::App& app, std::string const& name, List<String>& target,
+                      std::string const& help)
+{
+    auto const assign = [&target](std::vector<std::string> const& values) {
+        for (std::string const& value : values) {
+            target.push(value);
+        }
+    };
+    return app.add_option_function<std::vector<std::string>>(name, assign, help)
+        ->delimiter(',')
+        ->allow_extra_args(false);
 }
 
 void describe(CLI::App& app, Options& options)
@@ -120,10 +137,7 @@ void describe_cluster(CLI::App& app, ClusterOptions& cluster)
                    "with ca.pem, node.pem, node.key or ca.crt, tls.crt, tls.key")
         ->type_name("FOLDER");
     app.add_flag("--insecure", cluster.insecure, "do without, although other machines can connect");
-    app.add_option_function<std::string>(
-           "--offers",
-           [&cluster](std::string const& text) { cluster.offers = String(text).split(","); },
-           "what @requires may ask for, with commas")
+    add_list(app, "--offers", cluster.offers, "what @requires may ask for, with commas")
         ->type_name("NAMES");
     add_duration(app, "--drain", cluster.drain, "how long grains may take to move away at the end");
     add_duration(app, "--drain-delay", cluster.drain_delay,
@@ -131,6 +145,21 @@ void describe_cluster(CLI::App& app, ClusterOptions& cluster)
     add_duration(app, "--store-patience", cluster.store_patience,
                  "how long to serve without the store");
     app.option_defaults()->group("Options");
+}
+
+// Refuses values with which the program would use another file than the one that was meant.
+void check_values(CLI::App const& app, Options const& options)
+{
+    for (CLI::Option const* const option : app.get_options()) {
+        for (std::string const& value : option->results()) {
+            if (value.find('\0') != value.npos) {
+                throw CLI::ValidationError(option->get_name(), "contains a NUL character");
+            }
+        }
+    }
+    if (app.count("--store") != 0 && options.store.empty()) {
+        throw CLI::ValidationError("--store", "is empty; name a store, or leave the option out");
+    }
 }
 
 void check_together(CLI::App const& app, ClusterOptions const& cluster)
@@ -152,6 +181,12 @@ void check_together(CLI::App const& app, ClusterOptions const& cluster)
     }
 }
 
+bool takes_value(CLI::App const& app, std::string const& argument)
+{
+    CLI::Option const* const known = app.get_option_no_throw(argument);
+    return known != nullptr && known->get_items_expected_max() > 0;
+}
+
 // How many of the arguments are the runtime's, `--` not included.
 std::size_t options_end(CLI::App const& app, std::vector<std::string> const& arguments)
 {
@@ -161,22 +196,38 @@ std::size_t options_end(CLI::App const& app, std::vector<std::string> const& arg
         if (argument.size() < 2 || argument[0] != '-' || argument == "--") {
             return at;
         }
-        CLI::Option const* const known = app.get_option_no_throw(argument);
-        at += known != nullptr && known->get_items_expected_max() > 0 ? 2 : 1;
+        at += takes_value(app, argument) ? 2 : 1;
     }
     return arguments.size();
 }
 
-[[noreturn]] void leave(CLI::App const& app, std::string const& program, CLI::Error const& error,
-                        std::string const& origin)
+// Returns the runtime's arguments as CLI11 wants them: the last one first, and `--name=` as two,
+// because CLI11 would take the next argument for the empty value.
+std::vector<std::string> words_to_parse(CLI::App const& app, std::span<std::string const> arguments)
 {
-    if (error.get_exit_code() == 0) {
-        std::exit(app.exit(error, std::cout, std::cerr));
+    std::vector<std::string> words;
+    for (std::string const& argument : arguments) {
+        std::string const name = argument.substr(0, argument.find('='));
+        if (argument == name + '=' && takes_value(app, name)) {
+            words.insert(words.end(), {name, ""});
+        } else {
+            words.push_back(argument);
+        }
     }
-    std::vector<std::string> const unknown = app.remaining();
-    std::string const text = unknown.empty() ? error.what() + origin
-                                             : "unknown option '" + unknown.front() +
-                                                   "' (the program's own arguments follow '--')";
+    std::ranges::reverse(words);
+    return words;
+}
+
+// The option's value is not shown, because it may contain a password.
+std::string unknown_option_message(std::string const& argument)
+{
+    std::string const name = argument.substr(0, argument.find('='));
+    return fmt::format("unknown option{} (the program's own arguments follow '--')",
+                       detail::may_contain_password(name) ? "" : fmt::format(" '{}'", name));
+}
+
+[[noreturn]] void leave(std::string const& program, std::string const& text)
+{
     std::cerr << program << ": " << text << "\nTry '" << program << " --help' for the options.\n";
     std::exit(2);
 }
@@ -214,19 +265,24 @@ Options detail::read_command_line(int argc, char const* const* argv, std::string
 
     std::vector<std::string> const all(argv + (argc > 0 ? 1 : 0), argv + argc);
     std::size_t const end = std::min(options_end(app, all), all.size());
-    std::vector<std::string> own(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(end));
     for (std::size_t i = end < all.size() && all[end] == "--" ? end + 1 : end; i < all.size();
          ++i) {
         options.arguments.push(String(all[i]));
     }
     try {
-        sources.complete(own);
-        std::reverse(own.begin(), own.end());
-        app.parse(std::move(own));
+        app.parse(words_to_parse(app, std::span(all).first(end)));
+        sources.complete();
         sources.print_if_asked();
+        check_values(app, options);
         check_together(app, options.cluster);
+    } catch (CLI::Success const& request) { // --help or --version
+        std::exit(app.exit(request, std::cout, std::cerr));
     } catch (CLI::Error const& error) {
-        leave(app, options.program, error, sources.origin_of(error.what()));
+        std::vector<std::string> const unknown = app.remaining();
+        leave(options.program, unknown.empty() ? sources.message_of(error)
+                                               : unknown_option_message(unknown.front()));
+    } catch (detail::ConfigError const& error) {
+        leave(options.program, error.what());
     }
     return options;
 }
