@@ -49,6 +49,24 @@ tests({
     assert.equal(await closed(socket), "3001 done");
     await site.says("closed 3001 done");
   },
+  async "pings that meet a congested connection are answered later, of a flood only the last"() {
+    for (const count of [3, 5000]) {
+      const socket = await open({ perMessageDeflate: false });
+      const pings = Array.from({ length: count }, (_, number) => String(number).padStart(125));
+      const pongs = [];
+      socket.on("pong", (payload) => pongs.push(String(payload)));
+      socket.send("flood");
+      await once(socket._socket, "data");
+      socket.pause();
+      pings.forEach((payload) => socket.ping(payload));
+      socket.send("mark");
+      await site.says(`marked 127.0.0.1:${socket._socket.localPort}`);
+      socket.resume();
+      while (pongs.at(-1) !== pings.at(-1)) await once(socket, "pong");
+      assert(count === 3 ? pongs.length === 3 : pongs.length * 125 <= 65536 + 125, `${pongs.length} pongs`);
+      socket.terminate();
+    }
+  },
   async "the code says how the owner has ended"() {
     for (const [order, end] of [["close", "4000 " + "é".repeat(61)], ["stop", "1000 "], ["crash", "1011 "]]) {
       const socket = await open();

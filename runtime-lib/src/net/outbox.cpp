@@ -30,6 +30,30 @@ void Outbox::send(Outgoing const& message)
     }
 }
 
+void Outbox::send_reply(std::string_view frame)
+{
+    LockGuard const guard(lock_);
+    if (!is_open_) {
+        return;
+    }
+    if (replies_.empty() && !is_congested()) {
+        connection_->stream().write(frame);
+        return;
+    }
+    if (replies_.size() >= Connection::part) {
+        replies_.clear();
+    }
+    replies_ += frame;
+}
+
+void Outbox::send_ping()
+{
+    LockGuard const guard(lock_);
+    if (is_open_ && !is_congested()) {
+        connection_->stream().write(framing->ping());
+    }
+}
+
 void Outbox::write_if_possible()
 {
     LockGuard const guard(lock_);
@@ -61,6 +85,10 @@ void Outbox::make_room()
 
 void Outbox::write_out()
 {
+    if (!replies_.empty()) {
+        unsent_ += replies_.size();
+        connection_->stream().write(std::exchange(replies_, {}));
+    }
     if (!bytes_.empty()) {
         connection_->stream().write(bytes_);
         unsent_ += bytes_.size();
@@ -124,8 +152,8 @@ bool Outbox::is_sent()
 bool Outbox::is_due()
 {
     LockGuard const guard(lock_);
-    return has_news_ ||
-           ((!bytes_.empty() || !waiting_.empty()) && connection_->stream().unsent() == 0);
+    bool const has_backlog = !replies_.empty() || !bytes_.empty() || !waiting_.empty();
+    return has_news_ || (has_backlog && connection_->stream().unsent() == 0);
 }
 
 std::optional<NetEvent::Closed> Outbox::flush()

@@ -42,6 +42,12 @@ public:
     // -- for the socket's cell
     // It has something that the stream would take, or news.
     bool is_due();
+    /// Sends a frame that the peer has asked for, such as a pong, ahead of the queued messages.
+    /// While the stream is congested the replies wait here. If they exceed 64 KiB, the older ones
+    /// are dropped, which RFC 6455, section 5.5.3, allows.
+    void send_reply(std::string_view frame);
+    /// Sends a ping, unless the stream is congested and the peer could not see the ping anyway.
+    void send_ping();
     // Gives the reason if it was closed.
     std::optional<NetEvent::Closed> flush();
     // The other side has sent a whole message: it is never closed to make room.
@@ -58,6 +64,7 @@ public:
 private:
     // All under the lock.
     bool is_full() const { return std::cmp_greater(bytes_.size(), settings.outbox); }
+    bool is_congested() const { return connection_->stream().unsent() >= Connection::part; }
     void write_out();
     void make_room();
     void end(std::optional<NetEvent::Closed> reason, bool at_once);
@@ -66,6 +73,7 @@ private:
     Flusher* const flusher_; // null: the cell writes at once
     Lock lock_;
     std::shared_ptr<Connection> connection_;
+    std::string replies_; // control frames that wait for a congested stream
     std::string bytes_;
     std::vector<std::size_t> sizes_; // of its messages, if those may be dropped
     std::vector<Cell*> waiting_;

@@ -189,7 +189,9 @@ private:
             }
             connection_->consume(step.used);
             has_unread_ = step.used != 0 && step.used != bytes.size();
-            write_control(step.reply);
+            if (!step.reply.empty()) {
+                outbox_->send_reply(step.reply);
+            }
             if (step.event) {
                 take(*std::move(step.event));
             }
@@ -221,15 +223,6 @@ private:
         outbox_->framing->drop_unfinished();
         connection_->consume(connection_->unread().size());
         has_unread_ = false;
-    }
-
-    // Who reads none of them gets no more.
-    void write_control(std::string_view frame)
-    {
-        if (!frame.empty() && outbox_->is_open() &&
-            connection_->stream().unsent() < Connection::part) {
-            connection_->stream().write(frame);
-        }
     }
 
     void take(NetEvent event)
@@ -266,7 +259,9 @@ private:
         }
         if (settings.ping > 0) {
             bool const pings = now() - heard_ >= settings.ping;
-            write_control(pings ? outbox_->framing->ping() : "");
+            if (pings) {
+                outbox_->send_ping();
+            }
             due = std::min(due, (pings ? now() : heard_) + settings.ping);
         }
         if (due != no_deadline) {
