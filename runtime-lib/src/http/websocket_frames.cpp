@@ -1,57 +1,13 @@
 #include "http/websocket_frames.hpp"
 
-#include <array>
-
 #include <openssl/rand.h>
-#include <zlib.h>
 
+#include "http/websocket_deflate.hpp"
 #include "values/utf8.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-constexpr std::string_view deflate_tail{"\0\0\xFF\xFF", 4};
-
-// Until it has more than `most` bytes. Nothing if the input is damaged.
-std::optional<std::string> pump(z_stream& stream, int (*step)(z_stream*, int),
-                                std::string_view input, std::size_t most)
-{
-    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(input.data()));
-    stream.avail_in = static_cast<uInt>(input.size());
-    std::string output;
-    do {
-        std::array<char, 16'384> piece;
-        stream.next_out = reinterpret_cast<Bytef*>(piece.data());
-        stream.avail_out = piece.size();
-        if (int const code = step(&stream, Z_SYNC_FLUSH);
-            code != Z_OK && code != Z_STREAM_END && code != Z_BUF_ERROR) {
-            return std::nullopt;
-        }
-        output.append(piece.data(), piece.size() - stream.avail_out);
-    } while (stream.avail_out == 0 && output.size() <= most);
-    return output;
-}
-
-// With a window of 9 bits, which every other side can take that zlib can serve at all.
-std::string deflated(std::string_view text)
-{
-    z_stream stream{};
-    deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, -9, 4, Z_DEFAULT_STRATEGY);
-    std::string output = pump(stream, &deflate, text, SIZE_MAX).value();
-    deflateEnd(&stream);
-    output.resize(output.size() - deflate_tail.size());
-    return output;
-}
-
-std::optional<std::string> inflated(std::string bytes, std::size_t most)
-{
-    z_stream stream{};
-    inflateInit2(&stream, -15);
-    auto output = pump(stream, &inflate, bytes.append(deflate_tail), most);
-    inflateEnd(&stream);
-    return output;
-}
 
 void append_masked(std::string& out, std::string_view bytes, std::string_view mask)
 {
@@ -119,7 +75,7 @@ public:
         }
         unsigned const opcode = message.is_text ? text_frame : binary_frame;
         terms_.compresses&& message.data.size() >= 128
-            ? append_frame(out, opcode | compressed_bit, deflated(message.data))
+            ? append_frame(out, opcode | compressed_bit, deflate_message(message.data))
             : append_frame(out, opcode, message.data);
     }
 
@@ -171,7 +127,7 @@ private:
         unsigned const kind = std::exchange(begun_, 0);
         std::optional<std::string> whole = std::exchange(message_, {});
         if (kind & compressed_bit) {
-            whole = inflated(*std::move(whole), most_);
+            whole = inflate_message(*whole, most_);
         }
         return !whole                  ? ended(invalid_data, "a message cannot be decompressed")
                : whole->size() > most_ ? too_large(most_)

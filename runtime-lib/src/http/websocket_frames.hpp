@@ -1,6 +1,5 @@
 #pragma once
-// The frames of WebSocket (RFC 6455), and their compression (RFC 7692). No message refers to an
-// earlier one, so a connection keeps no memory for that.
+// The frames of WebSocket (RFC 6455).
 
 #include "net/framing.hpp"
 

@@ -1,11 +1,11 @@
 // How a request becomes a WebSocket, on either side.
 
-#include <boost/beast/http/rfc7230.hpp>
 #include <openssl/sha.h>
 
 #include <janus/values/prelude.hpp>
 
 #include "http/client_exchange.hpp"
+#include "http/websocket_deflate.hpp"
 #include "http/websocket_frames.hpp"
 #include "net/socket_body.hpp"
 
@@ -15,9 +15,6 @@ namespace detail {
 
 namespace {
 
-constexpr char const* deflate_terms =
-    "permessage-deflate; server_no_context_takeover; client_no_context_takeover";
-
 String proof_for(String const& key)
 {
     std::string const text = key.to_std() + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -25,28 +22,6 @@ String proof_for(String const& key)
     SHA1(reinterpret_cast<unsigned char const*>(text.data()), text.size(),
          reinterpret_cast<unsigned char*>(digest.data()));
     return base64_encode(String(digest), false);
-}
-
-// To the first offer that can be met; empty if there is none.
-String answer_to_offers(String const& offers)
-{
-    for (auto const& [extension, parameters] : boost::beast::http::ext_list(offers.view())) {
-        String answer = deflate_terms;
-        bool fits = extension == "permessage-deflate";
-        for (auto const& [name, value] : parameters) {
-            if (name == "server_max_window_bits") {
-                fits = fits && value != "8"; // zlib has no such window
-                answer += "; server_max_window_bits=9";
-            } else {
-                fits = fits &&
-                       (name == "client_max_window_bits" || name.ends_with("_no_context_takeover"));
-            }
-        }
-        if (fits) {
-            return answer;
-        }
-    }
-    return {};
 }
 
 // A browser sends the user's cookies along from whichever page.
@@ -99,7 +74,7 @@ struct WebSocketCall {
             headers.set("sec-websocket-protocol", join(protocols, ", "));
         }
         if (terms.compresses) {
-            headers.set("sec-websocket-extensions", deflate_terms);
+            headers.set("sec-websocket-extensions", deflate_offer);
         }
     }
 
@@ -112,8 +87,7 @@ struct WebSocketCall {
         Option<String> const extensions = response.header("sec-websocket-extensions");
         settings.protocol = response.header("sec-websocket-protocol").unwrap_or("");
         if (response.header("sec-websocket-accept").unwrap_or("") != proof_for(key) ||
-            (extensions &&
-             !(terms.compresses && extensions->contains("server_no_context_takeover"))) ||
+            (extensions && !(terms.compresses && is_valid_deflate_response(*extensions))) ||
             (!settings.protocol.is_empty() && !protocols.contains(settings.protocol))) {
             fail_because("the server's handshake does not go with ours");
         }
@@ -162,13 +136,11 @@ HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
             break;
         }
     }
-    String const extension =
-        compress
-            ? detail::answer_to_offers(request.header("sec-websocket-extensions").unwrap_or(""))
-            : "";
-    detail::WebSocketTerms const terms{false, !extension.is_empty(), max_message};
+    String const offers = compress ? request.header("sec-websocket-extensions").unwrap_or("") : "";
+    std::optional<std::string> const extension = detail::accept_deflate_offer(offers);
+    detail::WebSocketTerms const terms{false, extension.has_value(), max_message};
     if (terms.compresses) {
-        made.headers.set("sec-websocket-extensions", extension);
+        made.headers.set("sec-websocket-extensions", *extension);
     }
     made.sequel = std::make_shared<detail::HttpSequel>(
         detail::HttpSequel{.framing = [terms](bool) { return websocket_framing(terms); },

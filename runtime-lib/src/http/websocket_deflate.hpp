@@ -1,0 +1,30 @@
+#pragma once
+// The WebSocket extension permessage-deflate (RFC 7692): its negotiation and its compression. No
+// message refers to an earlier one, so a connection keeps no state for it. The functions are pure.
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace janus::detail {
+
+/// The Sec-WebSocket-Extensions header of our client.
+inline constexpr std::string_view deflate_offer =
+    "permessage-deflate; server_no_context_takeover; client_no_context_takeover";
+
+/// Returns the server's response to the first offer in a Sec-WebSocket-Extensions header that it
+/// can accept, or nothing if it declines all of them.
+std::optional<std::string> accept_deflate_offer(std::string_view offers);
+
+/// Returns whether a server's Sec-WebSocket-Extensions header is a valid response to
+/// `deflate_offer`.
+bool is_valid_deflate_response(std::string_view response);
+
+/// Returns the payload of a compressed message.
+std::string deflate_message(std::string_view message);
+
+/// Returns the message in a compressed payload, or nothing if the payload is damaged or truncated.
+/// Stops early once the result is longer than `max_size` bytes.
+std::optional<std::string> inflate_message(std::string_view payload, std::size_t max_size);
+
+} // namespace janus::detail
