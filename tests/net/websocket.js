@@ -1,6 +1,6 @@
 // Our WebSockets against `ws`, and against frames that no library would send.
 const net = require("node:net");
-const { randomBytes } = require("node:crypto");
+const { createHash, randomBytes } = require("node:crypto");
 const WebSocket = require("ws");
 const { assert, once, rest, run, start, tests } = require("./programs");
 
@@ -12,10 +12,13 @@ async function open(options, protocols = [], query = "") {
 }
 const closed = async (socket) => (await once(socket, "close")).join(" ");
 
+const handshake = (query, version = "1.1", more = "") =>
+  `GET /echo${query} HTTP/${version}\r\nHost: h\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n` +
+  `Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${"A".repeat(22)}==\r\n${more}\r\n`;
+
 async function closeCodeAfter(frames, query = "") {
   const socket = net.connect(site.ports[0], "127.0.0.1");
-  socket.write(`GET /echo${query} HTTP/1.1\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n` +
-    `Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${"A".repeat(22)}==\r\n\r\n`);
+  socket.write(handshake(query));
   socket.write(Buffer.from(frames.replaceAll(" ", ""), "hex"));
   const answer = await rest(socket);
   return answer.readUInt16BE(answer.indexOf(0x88) + 2);
@@ -82,6 +85,11 @@ tests({
     ]) assert.equal(await closeCodeAfter(frames), code, frames);
     await assert.rejects(open({ origin: "http://other.example" }), /403/);
   },
+  async "a handshake needs HTTP/1.1, and subprotocols are case-sensitive"() {
+    const responseTo = async (request) => String(await rest(net.connect(site.ports[0], "127.0.0.1").end(request)));
+    assert.match(await responseTo(handshake("", "1.0")), /^HTTP.1.0 426/);
+    assert.match(await responseTo(handshake("", "1.1", "Sec-WebSocket-Protocol: B, c\r\n")), /protocol: c\r/);
+  },
   async "who answers pings stays, who is silent goes"() {
     const socket = await open({}, [], "?idle=2000");
     const silent = closeCodeAfter("", "?idle=100");
@@ -113,6 +121,18 @@ tests({
     const ends = Promise.all([...sockets.map(closed), rest(plain).then(String)]);
     await site.end();
     assert.deepEqual([...new Set(await ends)], ["1001 shutdown", "a\nbye\n"]);
+  },
+  async "our client names the header that is wrong in a server's handshake"() {
+    for (const wrong of ["Upgrade", "Connection", "Sec-WebSocket-Accept", "Sec-WebSocket-Extensions", "Sec-WebSocket-Protocol"]) {
+      const server = net.createServer((socket) => socket.on("error", () => {}).once("data", (request) => {
+        const key = /sec-websocket-key: (.*)\r/.exec(request)[1] + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
+        const accept = createHash("sha1").update(key).digest("base64");
+        const headers = { Upgrade: "WebSocket", Connection: "upgrade", "Sec-WebSocket-Accept": accept, [wrong]: "other" };
+        socket.end(`HTTP/1.1 101 OK\r\n${Object.entries(headers).map((one) => one.join(": ") + "\r\n").join("")}\r\n`);
+      }));
+      await once(server.listen(0, "127.0.0.1"), "listening");
+      assert.equal(await run(`net_site ws ws://127.0.0.1:${server.address().port} system`), `the server's handshake has a wrong ${wrong} header`);
+    }
   },
   async "our client talks to their server"() {
     const server = new WebSocket.Server({ port: 0, host: "127.0.0.1", perMessageDeflate: { threshold: 0 } });

@@ -184,12 +184,15 @@ private:
         co_return std::move(reader.message);
     }
 
-    void take_head(MessageReader<true> const& reader)
+    void take_head(MessageReader<true>& reader)
     {
         is_old_ = reader.version < 11;
         is_head_ = reader.message.method == "HEAD";
         has_no_length_ = !reader.chunked() && !reader.content_length();
-        auto const& headers = reader.message.headers;
+        auto& headers = reader.message.headers;
+        if (is_old_) { // HTTP/1.0 cannot switch protocols (RFC 9110, section 7.8)
+            headers.remove("upgrade");
+        }
         if (auto const coding = headers.get("transfer-encoding");
             coding && (is_old_ || !coding->equals_ignore_case("chunked"))) {
             throw BadMessage{400, "the only transfer coding is chunked"};

@@ -1,10 +1,12 @@
 // How a request becomes a WebSocket, on either side.
 
+#include <fmt/core.h>
 #include <openssl/sha.h>
 
 #include <janus/values/prelude.hpp>
 
 #include "http/client_exchange.hpp"
+#include "http/header_values.hpp"
 #include "http/websocket_deflate.hpp"
 #include "http/websocket_frames.hpp"
 #include "net/socket_body.hpp"
@@ -84,13 +86,21 @@ struct WebSocketCall {
             fail_because("the server answers " + std::to_string(response.status) +
                          ", not with a WebSocket");
         }
+        auto const expect = [](bool is_valid, std::string_view header) {
+            if (!is_valid) {
+                fail_because(fmt::format("the server's handshake has a wrong {} header", header));
+            }
+        };
         Option<String> const extensions = response.header("sec-websocket-extensions");
         settings.protocol = response.header("sec-websocket-protocol").unwrap_or("");
-        if (response.header("sec-websocket-accept").unwrap_or("") != proof_for(key) ||
-            (extensions && !(terms.compresses && is_valid_deflate_response(*extensions))) ||
-            (!settings.protocol.is_empty() && !protocols.contains(settings.protocol))) {
-            fail_because("the server's handshake does not go with ours");
-        }
+        expect(response.header("upgrade").unwrap_or("").equals_ignore_case("websocket"), "Upgrade");
+        expect(has_token(response.header("connection"), "upgrade"), "Connection");
+        expect(response.header("sec-websocket-accept").unwrap_or("") == proof_for(key),
+               "Sec-WebSocket-Accept");
+        expect(!extensions || (terms.compresses && is_valid_deflate_response(*extensions)),
+               "Sec-WebSocket-Extensions");
+        expect(settings.protocol.is_empty() || protocols.contains(settings.protocol),
+               "Sec-WebSocket-Protocol");
         terms.compresses = extensions.is_some();
     }
 };
@@ -130,8 +140,9 @@ HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
                      detail::proof_for(*request.header("sec-websocket-key")));
     detail::SocketSettings settings{
         .slow = slow, .outbox = outbox, .idle = idle, .ping = idle / 2, .was_accepted = true};
+    String const wanted = request.header("sec-websocket-protocol").unwrap_or("");
     for (String const& protocol : protocols) {
-        if (detail::has_token(request.header("sec-websocket-protocol"), protocol)) {
+        if (std::ranges::count(detail::list_elements(wanted), protocol.view()) != 0) {
             made.headers.set("sec-websocket-protocol", settings.protocol = protocol);
             break;
         }
