@@ -67,9 +67,9 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
             std::abort();
         }
     }
-    for (String const start :
-         {"", "POST / HTTP/1.1\r\n", "HTTP/1.1 200 OK\r\n",
-          "PUT / HTTP/1.1\r\nContent-Type: a; boundary=b\r\nTransfer-Encoding: chunked\r\n\r\n"}) {
+    for (String const start : {"", "POST / HTTP/1.1\r\nHost: ", "HTTP/1.1 200 OK\r\n",
+                               "PUT / HTTP/1.1\r\nHost: h\r\nContent-Type: a; boundary=b\r\n"
+                               "Transfer-Encoding: chunked\r\n\r\n"}) {
         read_message<true>(start + text);
         read_message<false>(start + text);
     }

@@ -42,7 +42,7 @@ tests({
   },
   async "a stream ends with its client, and a client sees when a stream was cut"() {
     const socket = net.connect(site.ports[0], "127.0.0.1");
-    await new Promise((sent) => socket.write(`GET /endless HTTP/1.1\r\n\r\n${"x".repeat(250000)}`, sent));
+    await new Promise((sent) => socket.write(`GET /endless HTTP/1.1\r\nHost: x\r\n\r\n${"x".repeat(250000)}`, sent));
     await once(socket, "data");
     socket.destroy();
     await site.says("the stream has ended");
@@ -53,12 +53,12 @@ tests({
     assert.equal(await run(`curl -s -F 'a;b=1' ${url}/form`), '{"a;b":"1"}');
   },
   async "an empty line is no request"() {
-    const answer = await rest(net.connect(site.ports[0], "127.0.0.1").end("GET /size HTTP/1.1\r\n\r\n\r\n"));
+    const answer = await rest(net.connect(site.ports[0], "127.0.0.1").end("GET /size HTTP/1.1\r\nHost: x\r\n\r\n\r\n"));
     assert.deepEqual(String(answer).match(/HTTP.1.1 \d+/g), ["HTTP/1.1 200"]);
   },
   async "trailers are no headers, and a kept connection is announced"() {
     const answer = String(await rest(net.connect(site.ports[0], "127.0.0.1")
-      .end("GET /sub/ HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\nRange: bytes=0-0\r\n\r\n")));
+      .end("GET /sub/ HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n0\r\nRange: bytes=0-0\r\n\r\n")));
     assert.match(answer, /^HTTP.1.1 200 .*Keep-Alive: timeout=120.*0123456789$/s);
   },
   async "a body without a length is named in the log"() {
@@ -69,7 +69,7 @@ tests({
   },
   async "what has no clear end is refused"() {
     for (const [fields, code] of [["a: b\r\n".repeat(10000), 431], ["Transfer-Encoding: gzip\r\n", 400], ["Content-Length: 1\r\nContent-Length: 2\r\n", 400], ["Content-Length: 5\r\n", 400]]) {
-      const answer = await rest(net.connect(site.ports[0], "127.0.0.1").end(`POST /size HTTP/1.1\r\n${fields}\r\n`));
+      const answer = await rest(net.connect(site.ports[0], "127.0.0.1").end(`POST /size HTTP/1.1\r\nHost: x\r\n${fields}\r\n`));
       assert.equal(String(answer).slice(9, 12), String(code));
     }
   },
@@ -82,7 +82,7 @@ tests({
     if (await run("grep -l __ubsan_handle $(command -v net_site) || true")) return site.end();
     const idle = Array.from({ length: 400 }, () => net.connect(site.ports[0], "127.0.0.1").on("error", () => {}));
     await once(idle.at(-1), "connect");
-    idle.forEach((socket, i) => i % 3 && socket.write(i % 3 == 1 ? "GET /" : "POST / HTTP/1.1\r\nContent-Length: 1\r\n\r\n"));
+    idle.forEach((socket, i) => i % 3 && socket.write(i % 3 == 1 ? "GET /" : "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\n"));
     assert.equal(await status(`-m 25 ${url}/size`), "200");
     const others = Array.from({ length: 60 }, () => net.connect(site.ports[1], "127.0.0.1"));
     await Promise.all(others.map((socket) => (socket.write("hi\n"), once(socket, "data"))));

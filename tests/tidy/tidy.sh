@@ -125,7 +125,7 @@ supervision: values seams message actor grain
 files: values seams scheduler message actor task
 encoding: values scheduler message
 net: values seams scheduler message actor task transport
-http: values json encoding seams actor task net
+http: values json encoding seams actor task transport net
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 node: values seams observe scheduler message actor grain supervision peer transport
 node: membership placement

@@ -2,11 +2,49 @@
 
 #include <algorithm>
 
-#include <janus/encoding.hpp>
+#include "http/authority.hpp"
 
 namespace janus::detail {
 
 namespace bh = boost::beast::http;
+
+namespace {
+
+// RFC 9112, section 3.2. Two Host headers have been merged into one with a comma, which is invalid.
+void check_host(HttpRequest const& request, int version)
+{
+    Option<String> const host = request.headers.get("host");
+    if (!host && version >= 11) {
+        throw BadMessage{400, "an HTTP/1.1 request needs a Host header"};
+    }
+    if (host && !host->is_empty() && !parse_authority(*host)) {
+        throw BadMessage{400, "a request needs a single Host header of the form host[:port]"};
+    }
+}
+
+// Leaves only the path in `request.path`. The host of an absolute URL takes the place of the Host
+// header (RFC 9112, section 3.2.2), so that a handler and a proxy cannot disagree about the host.
+void resolve_target(HttpRequest& request)
+{
+    std::string_view const target = request.path;
+    if (target.starts_with('/') || (target == "*" && request.method == "OPTIONS") ||
+        (request.method == "CONNECT" && parse_authority(target))) {
+        return;
+    }
+    String const lower = request.path.to_lower();
+    if (!lower.starts_with("http://") && !lower.starts_with("https://")) {
+        throw BadMessage{400, "the request target must be a path or an HTTP URL"};
+    }
+    std::string_view const rest = target.substr(target.find("//") + 2);
+    std::string_view const host = rest.substr(0, rest.find('/'));
+    if (!parse_authority(host)) {
+        throw BadMessage{400, "the URL in the request line has an invalid host"};
+    }
+    request.headers.set("host", host);
+    request.path = String(host.size() == rest.size() ? "/" : rest.substr(host.size()));
+}
+
+} // namespace
 
 template <bool is_request>
 MessageReader<is_request>::MessageReader(HttpLimits const& limits) : limits_(limits)
@@ -31,6 +69,12 @@ template <bool is_request> std::size_t MessageReader<is_request>::read(std::stri
     head_size_ = is_in_head ? head_size_ + used : 0;
     check(std::cmp_greater(head_size_ + waiting, limits_.max_head) ? bh::error::header_limit
                                                                    : error);
+    if constexpr (is_request) {
+        if (is_in_head && has_head_) {
+            check_host(message, version);
+            resolve_target(message);
+        }
+    }
     return used;
 }
 
@@ -62,23 +106,14 @@ template <bool is_request> void MessageReader<is_request>::check(Code const& err
 template <bool is_request>
 void MessageReader<is_request>::on_request_impl(bh::verb, [[maybe_unused]] Text method,
                                                 [[maybe_unused]] Text target, int its_version,
-                                                [[maybe_unused]] Code& error)
+                                                Code&)
 {
     version = its_version;
     if constexpr (is_request) {
+        std::size_t const mark = std::min(target.find('?'), target.size());
         message.method = std::string_view(method);
-        // RFC 9112, section 3.2, has four forms of target. Only the absolute form is a URL.
-        if (target.starts_with('/') || target == "*" || method == "CONNECT") {
-            std::size_t const mark = std::min(target.find('?'), target.size());
-            message.path = std::string_view(target.substr(0, mark));
-            message.query = std::string_view(target.substr(std::min(mark + 1, target.size())));
-        } else if (auto const url = url_parse(std::string_view(target));
-                   url.is_ok() && !url->host.is_empty()) {
-            message.path = url->path.is_empty() ? String("/") : url->path;
-            message.query = url->query;
-        } else {
-            error = bh::error::bad_target;
-        }
+        message.path = std::string_view(target.substr(0, mark));
+        message.query = std::string_view(target.substr(std::min(mark + 1, target.size())));
     }
 }
 

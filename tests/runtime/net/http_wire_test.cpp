@@ -125,6 +125,7 @@ TEST_CASE("a request that a server does not take is answered", "[http]")
 {
     Server const server;
     std::string const head = "POST / HTTP/1.1\r\nHost: x\r\n";
+    CHECK(RawClient(server).reaction("GET / HTTP/1.1\r\n\r\n") == "HTTP/1.1 400");
     CHECK(RawClient(server).reaction("hello\r\n\r\n") == "HTTP/1.1 400");
     CHECK(RawClient(server).reaction("GET / HTTP/1.1\r\nX: " + std::string(600, 'x') +
                                      "\r\n\r\n") == "HTTP/1.1 431");
@@ -181,9 +182,9 @@ TEST_CASE("a client that takes too long is told so, and an idle one is not", "[h
     Server const server(1);
     RawClient idle(server);
     CHECK(RawClient(server).reaction("GET / HT") == "HTTP/1.1 408");
-    CHECK(RawClient(server).reaction("POST / HTTP/1.1\r\nContent-Length: 9\r\n\r\n1") ==
+    CHECK(RawClient(server).reaction("POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\n1") ==
           "HTTP/1.1 408");
-    idle.send("GET /b HTTP/1.1\r\nConnection: close\r\n\r\n");
+    idle.send("GET /b HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
     CHECK(idle.rest().ends_with("\r\n\r\nGET /b 0"));
 }
 
@@ -195,9 +196,10 @@ TEST_CASE("unfinished bodies take no more memory than a few whole ones", "[http]
     for (int i = 0; i < 9; ++i) {
         Tcp::socket& client = clients.emplace_back(context);
         client.connect(place_of(server));
-        boost::asio::write(client,
-                           boost::asio::buffer("POST / HTTP/1.1\r\nContent-Length: 100000\r\n\r\n" +
-                                               std::string(99'000, 'x')));
+        boost::asio::write(
+            client,
+            boost::asio::buffer("POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 100000\r\n\r\n" +
+                                std::string(99'000, 'x')));
     }
     std::string answer(12, ' ');
     for (Tcp::socket& client : clients) {
@@ -209,7 +211,7 @@ TEST_CASE("unfinished bodies take no more memory than a few whole ones", "[http]
     }
     context.run_one(); // one of them
     CHECK(answer == "HTTP/1.1 503");
-    CHECK(RawClient(server).reaction("GET / HTTP/1.1\r\nConnection: close\r\n\r\n") ==
+    CHECK(RawClient(server).reaction("GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n") ==
           "HTTP/1.1 200");
 }
 
@@ -217,7 +219,8 @@ TEST_CASE("requests that come at once are answered in their order", "[http]")
 {
     Server const server;
     RawClient client(server);
-    client.send("POST /a HTTP/1.1\r\nContent-Length: 2\r\n\r\nxyHEAD /b HTTP/1.1\r\n\r\n"
+    client.send("POST /a HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\nxyHEAD /b "
+                "HTTP/1.1\r\nHost: x\r\n\r\n"
                 "GET /c HTTP/1.0\r\n\r\n");
     std::string const answers = client.rest();
     CHECK(answers.find("\r\n\r\nPOST /a 2HTTP/1.1 200 OK\r\n") != std::string::npos);
