@@ -52,6 +52,9 @@ tests({
     assert.equal(await run(`curl -s -d 'a=%ff%${"&".repeat(10000)}b=1' ${url}/form`), '{"a":"\ufffd%"}');
     assert.equal(await run(`curl -s -F 'a;b=1' ${url}/form`), '{"a;b":"1"}');
   },
+  async "cookies are found in every Cookie header"() {
+    assert.equal(await run(`curl -s -H 'Cookie: a="1' -H 'Cookie: b|c=2"' '${url}/cookie?name=b|c'`), '2"');
+  },
   async "an empty line is no request"() {
     const answer = await rest(net.connect(site.ports[0], "127.0.0.1").end("GET /size HTTP/1.1\r\nHost: x\r\n\r\n\r\n"));
     assert.deepEqual(String(answer).match(/HTTP.1.1 \d+/g), ["HTTP/1.1 200"]);

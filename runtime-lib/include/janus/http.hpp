@@ -34,6 +34,8 @@ struct HttpRequest {
     Option<String> param(String const& name) const { return params().get(name); }
     // Of the body, URL-encoded or multipart.
     HashMap<String, String> form() const;
+    /// Returns the percent-decoded value of the first cookie with this name, or null. Browsers
+    /// send the cookie with the most specific path first.
     Option<String> cookie(String const& name) const;
 
     friend bool operator==(HttpRequest const&, HttpRequest const&) = default;
@@ -61,6 +63,7 @@ struct HttpResponse {
     // The value is percent-encoded; `attributes` are taken as they are.
     HttpResponse with_cookie(String const& name, String const& value,
                              String const& attributes) const;
+    /// Returns the percent-decoded value that the response sets last for this name, or null.
     Option<String> cookie(String const& name) const;
 
     friend bool operator==(HttpResponse const&, HttpResponse const&) = default;

@@ -31,12 +31,6 @@ Option<String> parameter_in(String const& list, String const& name)
     return none;
 }
 
-Option<String> cookie_in(String const& list, String const& name)
-{
-    Option<String> const value = parameter_in(list, url_encode(name));
-    return value ? url_decode(*value) : value;
-}
-
 // RFC 7578.
 HashMap<String, String> parts_of(String const& body, String const& boundary)
 {
@@ -104,33 +98,11 @@ HashMap<String, String> HttpRequest::form() const
     return boundary ? parts_of(body, *boundary) : url_parse_query(body);
 }
 
-Option<String> HttpRequest::cookie(String const& name) const
-{
-    return cookie_in(header("cookie").unwrap_or(""), name);
-}
-
 HttpResponse HttpResponse::with_header(String const& name, String const& value) const
 {
     HttpResponse made = *this;
     made.headers.set(name.to_lower(), value);
     return made;
-}
-
-HttpResponse HttpResponse::with_cookie(String const& name, String const& value,
-                                       String const& attributes) const
-{
-    HttpResponse made = *this;
-    made.set_cookies.push(url_encode(name) + "=" + url_encode(value) + "; " + attributes);
-    return made;
-}
-
-Option<String> HttpResponse::cookie(String const& name) const
-{
-    String all;
-    for (String const& line : set_cookies) {
-        all += line.split(";")[0] + ";";
-    }
-    return cookie_in(all, name);
 }
 
 NetTask<> HttpBody::write(String const& part) const
