@@ -7,6 +7,8 @@
 #include <janus/json_decode.hpp>
 
 #include "http/message_reader.hpp"
+#include "http/multipart.hpp"
+#include "http/websocket_deflate.hpp"
 #include "http/websocket_frames.hpp"
 
 namespace {
@@ -67,12 +69,15 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size
             std::abort();
         }
     }
-    for (String const start : {"", "POST / HTTP/1.1\r\nHost: ", "HTTP/1.1 200 OK\r\n",
-                               "PUT / HTTP/1.1\r\nHost: h\r\nContent-Type: a; boundary=b\r\n"
-                               "Transfer-Encoding: chunked\r\n\r\n"}) {
+    for (String const start :
+         {"", "POST / HTTP/1.1\r\nHost: ", "HTTP/1.1 200 OK\r\n",
+          "PUT / HTTP/1.1\r\nHost: h\r\nContent-Type: multipart/a; boundary=b\r\n"
+          "Transfer-Encoding: chunked\r\n\r\n"}) {
         read_message<true>(start + text);
         read_message<false>(start + text);
     }
+    parse_multipart(String("--b\r\nContent-Disposition: form-data; ") + text + "\r\n--b--", "b");
+    accept_deflate_offer(String("permessage-deflate") + text);
     static_cast<void>(std::tuple(
         url_parse(text), url_join("http://a/b/c?d", text), date_parse(text), base64_decode(text),
         json_decode<HashMap<std::int64_t, List<Option<NetFraming>>>>(text)));

@@ -52,6 +52,14 @@ tests({
     assert.equal(await run(`curl -s -d 'a=%ff%${"&".repeat(10000)}b=1' ${url}/form`), '{"a":"\ufffd%"}');
     assert.equal(await run(`curl -s -F 'a;b=1' ${url}/form`), '{"a;b":"1"}');
   },
+  async "uploads of curl and of fetch have their file name and content type"() {
+    const upload = { name: "f", filename: 'é "1".html', content_type: "text/html", content: "0123456789" };
+    const form = new FormData();
+    form.append("f", new Blob([upload.content], { type: upload.content_type }), upload.filename);
+    assert.deepEqual(await (await fetch(`${url}/uploads`, { method: "POST", body: form })).json(), [upload]);
+    const file = `'f=@public/sub/index.html;filename=${upload.filename}'`;
+    assert.deepEqual(JSON.parse(await run(`curl -s -F ${file} -F a=1 -F ${file} ${url}/uploads`)), [upload, upload]);
+  },
   async "cookies are found in every Cookie header"() {
     assert.equal(await run(`curl -s -H 'Cookie: a="1' -H 'Cookie: b|c=2"' '${url}/cookie?name=b|c'`), '2"');
   },

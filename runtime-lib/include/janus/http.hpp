@@ -16,6 +16,23 @@ class ClientExchange;
 struct HttpSequel;
 } // namespace detail
 
+/// A file in a multipart form. The client chooses all of its fields, so none can be trusted.
+struct HttpUpload {
+    String name;         ///< The name of the form field.
+    String filename;     ///< Without directories; it may be empty.
+    String content_type; ///< `text/plain` if the client has named none.
+    String content;      ///< The bytes of the file, which need not be UTF-8.
+
+    friend bool operator==(HttpUpload const&, HttpUpload const&) = default;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("name", name);
+        archive& boost::serialization::make_nvp("filename", filename);
+        archive& boost::serialization::make_nvp("content_type", content_type);
+        archive& boost::serialization::make_nvp("content", content);
+    }
+};
+
 // Names of headers are in lower case.
 struct HttpRequest {
     String method;
@@ -30,10 +47,18 @@ struct HttpRequest {
     String address() const { return client; }
     // All decoded. Of the path, without empty ones.
     List<String> segments() const;
+    /// Returns the decoded query parameters. A repeated name has its last value.
     HashMap<String, String> params() const;
     Option<String> param(String const& name) const { return params().get(name); }
-    // Of the body, URL-encoded or multipart.
+    /// Returns every value of a query parameter, in the order in which they were sent.
+    List<String> param_values(String const& name) const;
+    /// Returns the decoded fields of a URL-encoded or multipart body. A repeated name has its last
+    /// value. Only the first 10,000 fields are read, also by the next two functions.
     HashMap<String, String> form() const;
+    /// Returns every value of a form field, in the order in which they were sent.
+    List<String> form_values(String const& name) const;
+    /// Returns the files of a multipart body, in the order in which they were sent.
+    List<HttpUpload> uploads() const;
     /// Returns the percent-decoded value of the first cookie with this name, or null. Browsers
     /// send the cookie with the most specific path first.
     Option<String> cookie(String const& name) const;
@@ -75,6 +100,9 @@ struct HttpResponse {
     }
 };
 
+template <> struct type_info<HttpUpload> {
+    static constexpr std::string_view name = "HttpUpload";
+};
 template <> struct type_info<HttpRequest> {
     static constexpr std::string_view name = "HttpRequest";
 };

@@ -3,48 +3,11 @@
 #include <janus/encoding.hpp>
 #include <janus/http.hpp>
 
-#include "encoding/form_fields.hpp"
 #include "http/message_writer.hpp"
 
 namespace janus {
 
 namespace {
-
-// Of `a=1; b="2"`.
-Option<String> parameter_in(String const& list, String const& name)
-{
-    for (std::string_view rest = list; !rest.empty();) {
-        std::size_t const mark = std::min(rest.find_first_of("=;"), rest.size() - 1);
-        bool const has_value = rest[mark] == '=';
-        bool const is_wanted = has_value && String(rest.substr(0, mark)).trim() == name;
-        rest.remove_prefix(mark + 1);
-        std::size_t const quote =
-            has_value && rest.starts_with('"') ? rest.find('"', 1) : rest.npos;
-        std::size_t const end =
-            std::min(rest.find(';', quote == rest.npos ? 0 : quote), rest.size());
-        if (is_wanted) {
-            return quote == rest.npos ? String(rest.substr(0, end)).trim()
-                                      : String(rest.substr(1, quote - 1));
-        }
-        rest.remove_prefix(has_value ? end : 0);
-    }
-    return none;
-}
-
-// RFC 7578.
-HashMap<String, String> parts_of(String const& body, String const& boundary)
-{
-    HashMap<String, String> fields;
-    for (String const part : detail::first_fields(body, String("\r\n--") + boundary)) {
-        if (Option<std::int64_t> const end = part.index_of("\r\n\r\n")) {
-            if (auto const name =
-                    parameter_in(part.substring(0, *end).replace("\r\n", ";"), "name")) {
-                fields.set(*name, part.substring(*end + 4));
-            }
-        }
-    }
-    return fields;
-}
 
 class EventStream final : public detail::Framing {
 public:
@@ -85,17 +48,6 @@ List<String> HttpRequest::segments() const
     return path.split("/")
         .filter([](String const& one) { return !one.is_empty(); })
         .map(&url_decode);
-}
-
-HashMap<String, String> HttpRequest::params() const
-{
-    return url_parse_query(query);
-}
-
-HashMap<String, String> HttpRequest::form() const
-{
-    auto const boundary = parameter_in(header("content-type").unwrap_or(""), "boundary");
-    return boundary ? parts_of(body, *boundary) : url_parse_query(body);
 }
 
 HttpResponse HttpResponse::with_header(String const& name, String const& value) const

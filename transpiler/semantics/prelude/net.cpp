@@ -55,6 +55,9 @@ struct NetListener {
 std::string_view prelude_http_types()
 {
     return R"JANUS(
+@cpp("janus::HttpUpload")
+struct HttpUpload { name: String, filename: String, content_type: String, content: String }
+
 @cpp("janus::HttpRequest")
 struct HttpRequest {
     method: String
@@ -64,10 +67,13 @@ struct HttpRequest {
     body: String
     func header(self, name: String) -> ?String
     func param(self, name: String) -> ?String
+    func param_values(self, name: String) -> [String]
+    func form_values(self, name: String) -> [String]
     func cookie(self, name: String) -> ?String
     @property func segments(self) -> [String]
     @property func params(self) -> HashMap[String, String]
     @property func form(self) -> HashMap[String, String]
+    @property func uploads(self) -> [HttpUpload]
     @property func address(self) -> String
 }
 
