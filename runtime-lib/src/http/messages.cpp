@@ -41,6 +41,12 @@ private:
     bool const is_chunked_;
 };
 
+// By default nginx holds a response back until a buffer is full or the response has ended.
+HttpResponse unbuffered(HttpResponse const& response)
+{
+    return response.with_header("x-accel-buffering", "no");
+}
+
 } // namespace
 
 List<String> HttpRequest::segments() const
@@ -81,7 +87,7 @@ HttpResponse http_stream(HttpProducer produce, String const& content_type, std::
 {
     HttpResponse made = http_response(status, {}, content_type);
     made.sequel = std::make_shared<detail::HttpSequel>(detail::HttpSequel{std::move(produce)});
-    return made;
+    return unbuffered(made);
 }
 
 HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox)
@@ -92,7 +98,7 @@ HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox)
         .framing = [](bool is_chunked) { return std::make_unique<EventStream>(is_chunked); },
         .settings = {.slow = slow, .outbox = outbox, .ping = 15'000, .was_accepted = true},
         .accept = std::move(accept)});
-    return made;
+    return unbuffered(made);
 }
 
 } // namespace janus
