@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # with_node.sh BIN SCRIPT: runs the script in an empty folder, with our programs on the path.
-export PATH=$1:$PATH NODE_PATH=${NODE_PATH:+$NODE_PATH:}/usr/share/nodejs
+export PATH=$1:$PATH:/usr/sbin NODE_PATH=${NODE_PATH:+$NODE_PATH:}/usr/share/nodejs
 node -e 'require("ws")' 2>/dev/null || { echo "skipped: needs nodejs and node-ws" && exit 77; }
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

@@ -40,7 +40,12 @@ struct HttpRequest {
     String query; // what follows it, as sent
     HashMap<String, String> headers;
     String body;
-    String client = {}; // its address
+    /// The client's `host:port`. Behind a trusted proxy it is the address that the proxy reports,
+    /// with the port 0 if the proxy reports none.
+    String client = {};
+    /// The host and the scheme that the client used according to a trusted proxy, or empty.
+    String forwarded_host = {};
+    String forwarded_scheme = {};
 
     // In any spelling of its name; null if it was not sent.
     Option<String> header(String const& name) const { return headers.get(name.to_lower()); }

@@ -53,6 +53,11 @@ struct Options {
     Duration shutdown = seconds(5);
     // Count what each actor does; `ActorSystem::tree` shows it.
     bool observe = false;
+    /// The IP addresses and CIDR ranges of the reverse proxies whose headers HTTP servers believe.
+    /// If one is invalid, `http_listen` fails. See docs/proxies.md.
+    List<String> trusted_proxies;
+    /// Whether those proxies write the `Forwarded` header instead of the `X-Forwarded-` headers.
+    bool uses_forwarded_header = false;
     ClusterOptions cluster;
     // `ActorSystem::end_on_signals` from before it joins: a member must not end without a drain.
     bool ends_on_signals = false;

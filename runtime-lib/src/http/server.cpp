@@ -72,8 +72,13 @@ Task<> serve_all(std::shared_ptr<HttpServer::State> server, HttpHandler handler,
 Task<HttpServer> open_server(std::int64_t port, String address, String tls, std::int64_t most,
                              HttpLimits limits)
 {
+    using Headers = detail::TrustedProxies::Headers;
+    detail::Runtime const& runtime = detail::current_runtime();
+    detail::TrustedProxies const proxies(runtime.trusted_proxies, runtime.uses_forwarded_header
+                                                                      ? Headers::forwarded
+                                                                      : Headers::x_forwarded);
     std::shared_ptr<HttpServer::State> const state(
-        new HttpServer::State{detail::Acceptor::open(port, address, tls, most), limits});
+        new HttpServer::State{detail::Acceptor::open(port, address, tls, most), limits, proxies});
     co_return HttpServer(state);
 }
 

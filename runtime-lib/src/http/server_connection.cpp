@@ -93,6 +93,7 @@ private:
             HttpRequest request = co_await reading;
             method_ = request.method;
             path_ = request.path;
+            client_ = request.client;
             owes_answer_ = true;
             auto handling = serving_->handler(std::move(request));
             Result<HttpResponse, Error> result = co_await handling;
@@ -181,6 +182,7 @@ private:
         keeps_alive_ = reader.keep_alive();
         reader.message.body = reader.body;
         reader.message.client = connection_->address();
+        server_.proxies.resolve_client(reader.message);
         co_return std::move(reader.message);
     }
 
@@ -275,8 +277,10 @@ private:
                 auto writing = BodyWriter::write(writer, response.body);
                 co_await writing;
             } else if (HttpSequel const& sequel = *response.sequel; sequel.framing) {
+                SocketSettings settings = sequel.settings;
+                settings.address = client_;
                 auto opening = open_socket(std::move(connection_), sequel.framing(is_chunked_),
-                                           sequel.settings, sequel.accept);
+                                           settings, sequel.accept);
                 co_await opening;
             } else {
                 auto producing = sequel.produce(HttpBody(writer));
@@ -321,6 +325,7 @@ private:
     // Of the last request.
     String method_;
     String path_;
+    String client_;
     std::int64_t held_ = 0;
     bool is_old_ = false; // HTTP/1.0
     bool is_head_ = false;

@@ -4,11 +4,13 @@
 
 #include <janus/http.hpp>
 
+#include "http/trusted_proxies.hpp"
 #include "net/acceptor.hpp"
 
 struct janus::HttpServer::State {
     std::shared_ptr<detail::Acceptor> const acceptor;
     HttpLimits const limits;
+    detail::TrustedProxies const proxies;
     std::atomic<std::int64_t> bodies{0}; // bytes of all that are held
     std::atomic<int> servings{0};
 };

@@ -5,6 +5,7 @@
 
 #include <janus/values/prelude.hpp>
 
+#include "http/authority.hpp"
 #include "http/client_exchange.hpp"
 #include "http/header_values.hpp"
 #include "http/websocket_deflate.hpp"
@@ -26,13 +27,37 @@ String proof_for(String const& key)
     return base64_encode(String(digest), false);
 }
 
+// Returns whether the origin names the site that the request was sent to (RFC 6454). The scheme
+// is compared only if a trusted proxy reports it, because an unknown proxy may have ended TLS.
+bool is_same_origin(HttpRequest const& request, String const& origin)
+{
+    List<String> const parts = origin.to_lower().split("://");
+    if (parts.len() != 2) {
+        return false;
+    }
+    bool const is_secure = parts[0] == "https";
+    String const& scheme = request.forwarded_scheme;
+    if (!scheme.is_empty() && is_secure != (scheme == "https" || scheme == "wss")) {
+        return false;
+    }
+    String const page_host = parts[1];
+    String const own_host = request.forwarded_host.is_empty() ? request.header("host").unwrap_or("")
+                                                              : request.forwarded_host;
+    std::optional<Authority> const page = parse_authority(page_host);
+    std::optional<Authority> const own = parse_authority(own_host);
+    auto const port_of = [is_secure](Authority const& site) {
+        return !site.port.empty() ? site.port : is_secure ? "443" : "80";
+    };
+    return page && own && String(page->host).equals_ignore_case(own->host) &&
+           port_of(*page) == port_of(*own);
+}
+
 // A browser sends the user's cookies along from whichever page.
 bool is_trusted(HttpRequest const& request, List<String> const& origins)
 {
     Option<String> const origin = request.header("origin");
     return !origin || origins.contains("*") || origins.contains(*origin) ||
-           origin->to_lower().ends_with(String("://") +
-                                        request.header("host").unwrap_or("").to_lower());
+           is_same_origin(request, *origin);
 }
 
 Option<HttpResponse> objection_to(HttpRequest const& request, List<String> const& origins)
@@ -49,8 +74,10 @@ Option<HttpResponse> objection_to(HttpRequest const& request, List<String> const
         return refusal(400, "not the handshake of a WebSocket");
     }
     if (!is_trusted(request, origins)) {
-        current_cell().runtime->warn("http: a page of " + request.header("origin")->to_std() +
-                                     " is refused a WebSocket; `origins` allows it");
+        current_cell().runtime->warn(
+            fmt::format("http: a page of {} is refused a WebSocket; allow it with `origins`, or "
+                        "name the proxy in front of this server with --trusted-proxies",
+                        request.header("origin")->view()));
         return refusal(403, "not for pages of other sites");
     }
     return none;

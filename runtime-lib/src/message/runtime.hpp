@@ -107,6 +107,8 @@ public:
     List<String> arguments;
     std::atomic<LogLevel> log_level{LogLevel::info}; // of janus::log
     bool logs_json = false;
+    List<String> trusted_proxies; // this and the next field are those of `Options`
+    bool uses_forwarded_header = false;
     Metrics metrics;
 
     // Started by its first user, under the lock: most programs need neither it nor its code.

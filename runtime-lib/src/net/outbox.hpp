@@ -16,6 +16,7 @@ struct SocketSettings {
     bool half_open = false;
     bool was_accepted = false; // not dialled
     String protocol = {};
+    String address = {}; // of the client behind a proxy; if empty, the connection's address counts
 };
 
 class Outbox : public std::enable_shared_from_this<Outbox> {
@@ -23,8 +24,8 @@ public:
     Outbox(std::shared_ptr<Connection> connection, std::unique_ptr<Framing> its_framing,
            SocketSettings its_settings, Address cell, Flusher* flusher)
         : framing(std::move(its_framing)), settings(std::move(its_settings)),
-          address(connection->address()), cell_(cell), flusher_(flusher),
-          connection_(std::move(connection))
+          address(settings.address.is_empty() ? connection->address() : settings.address),
+          cell_(cell), flusher_(flusher), connection_(std::move(connection))
     {}
 
     void send(Outgoing const& message);

@@ -71,6 +71,8 @@ Node::Node(Options options, Seams seams)
     runtime_->arguments = options_.arguments;
     runtime_->log_level = options_.log_level;
     runtime_->logs_json = options_.logs_json;
+    runtime_->trusted_proxies = options_.trusted_proxies;
+    runtime_->uses_forwarded_header = options_.uses_forwarded_header;
     runtime_->names = names_.get();
     runtime_->grains = grains_.get();
     runtime_->root_supervisors = roots_.get();

@@ -14,6 +14,7 @@
 #include "program/command_line.hpp"
 #include "program/option_sources.hpp"
 #include "store/store_address.hpp"
+#include "transport/ip_address.hpp"
 #include "transport/tcp_net.hpp"
 
 namespace janus {
@@ -109,6 +110,46 @@ void describe(CLI::App& app, Options& options)
     app.footer("Options end at the first other argument or at '--'; what follows belongs to the\n"
                "program. Each option has an environment form, such as JANUS_LOG_LEVEL, and\n"
                "a key in janus.toml, such as log_level.");
+}
+
+// Adds an option whose values are separated by commas, or are an array in janus.toml.
+CLI::Option* add_list(CLI::App& app, std::string const& name, List<String>& target,
+                      std::string const& help)
+{
+    auto const assign = [&target](std::vector<std::string> const& values) {
+        for (std::string const& value : values) {
+            target.push(value);
+        }
+    };
+    return app.add_option_function<std::vector<std::string>>(name, assign, help)
+        ->delimiter(',')
+        ->allow_extra_args(false);
+}
+
+void describe_proxies(CLI::App& app, Options& options)
+{
+    add_list(app, "--trusted-proxies", options.trusted_proxies,
+             "addresses and CIDR ranges of proxies, with commas")
+        ->transform([](std::string const& text) {
+            String const range = String(text).trim();
+            if (!detail::IpRange::parse(range)) {
+                throw CLI::ValidationError(
+                    fmt::format("'{}' is not an IP address or a CIDR range; write, for example, "
+                                "10.0.0.5, 10.0.0.0/8 or fd00::/8",
+                                range.view()));
+            }
+            return range.to_std();
+        })
+        ->type_name("LIST");
+    app.add_option_function<std::string>(
+           "--proxy-headers",
+           [&options](std::string const& text) {
+               options.uses_forwarded_header = text == "forwarded";
+           },
+           "what they write: x-forwarded or forwarded")
+        ->check(CLI::IsMember({"x-forwarded", "forwarded"}).description(""))
+        ->type_name("KIND")
+        ->default_str("x-forwarded");
 }
 
 void describe_cluster(CLI::App& app, ClusterOptions& cluster)
@@ -259,6 +300,7 @@ Options detail::read_command_line(int argc, char const* const* argv, std::string
     CLI::App app("A Janus program.", options.program);
     app.get_formatter()->column_width(26);
     describe(app, options);
+    describe_proxies(app, options);
     describe_cluster(app, options.cluster);
     detail::OptionSources sources(app);
     describe_more(app);

@@ -1,5 +1,8 @@
 #include "transport/ip_address.hpp"
 
+#include <algorithm>
+#include <charconv>
+
 #include <arpa/inet.h>
 
 namespace janus::detail {
@@ -7,6 +10,8 @@ namespace janus::detail {
 namespace {
 
 constexpr std::string_view ipv4_mapping = "::ffff:";
+constexpr unsigned ipv4_bits = 32;
+constexpr unsigned ipv6_bits = 128;
 
 bool is_ipv4_text(std::string_view text)
 {
@@ -24,6 +29,45 @@ std::optional<IpAddress> IpAddress::parse(std::string_view text)
         return std::nullopt;
     }
     return address;
+}
+
+std::string IpAddress::text() const
+{
+    std::array<char, INET6_ADDRSTRLEN> buffer{};
+    std::string const ipv6 = ::inet_ntop(AF_INET6, bytes_.data(), buffer.data(), buffer.size());
+    bool const is_ipv4 = ipv6.starts_with(ipv4_mapping) && ipv6.find('.') != ipv6.npos;
+    return is_ipv4 ? ipv6.substr(ipv4_mapping.size()) : ipv6;
+}
+
+IpAddress IpAddress::prefix(unsigned bits) const
+{
+    IpAddress masked = *this;
+    for (std::uint8_t& byte : masked.bytes_) {
+        unsigned const kept = std::min(bits, 8U);
+        byte &= static_cast<std::uint8_t>(0xFF00U >> kept);
+        bits -= kept;
+    }
+    return masked;
+}
+
+std::optional<IpRange> IpRange::parse(std::string_view text)
+{
+    std::size_t const slash = text.find('/');
+    std::optional<IpAddress> const first = IpAddress::parse(text.substr(0, slash));
+    unsigned const width = is_ipv4_text(text) ? ipv4_bits : ipv6_bits;
+    unsigned bits = width;
+    if (slash != text.npos) {
+        char const* const end = text.data() + text.size();
+        auto const [stop, error] = std::from_chars(text.data() + slash + 1, end, bits);
+        if (error != std::errc() || stop != end || bits > width) {
+            return std::nullopt;
+        }
+    }
+    bits += ipv6_bits - width;
+    if (!first || first->prefix(bits) != *first) {
+        return std::nullopt;
+    }
+    return IpRange(*first, bits);
 }
 
 } // namespace janus::detail

@@ -1,5 +1,5 @@
 #pragma once
-// IP addresses as values.
+// IP addresses and ranges of them, as values.
 
 #include <array>
 #include <cstdint>
@@ -15,8 +15,32 @@ public:
     /// Parses an address without brackets, zone or port. Returns nothing for any other text.
     static std::optional<IpAddress> parse(std::string_view text);
 
+    /// Returns the canonical text: dotted for IPv4, and as in RFC 5952 for IPv6.
+    std::string text() const;
+    /// Returns the address with all bits cleared but the first `bits` of its 128.
+    IpAddress prefix(unsigned bits) const;
+
+    friend bool operator==(IpAddress const&, IpAddress const&) = default;
+
 private:
     std::array<std::uint8_t, 16> bytes_{}; // in network order; IPv4 is mapped into IPv6
+};
+
+/// A range of addresses in CIDR notation (RFC 4632), or a single address.
+class IpRange {
+public:
+    /// Parses `10.0.0.0/8`, `fd00::/8` or `10.0.0.1`. Returns nothing for any other text, and for
+    /// `10.0.0.1/8`, which could mean the address or the network.
+    static std::optional<IpRange> parse(std::string_view text);
+
+    /// Returns whether the address is in the range.
+    bool contains(IpAddress const& address) const { return address.prefix(bits_) == first_; }
+
+private:
+    IpRange(IpAddress first, unsigned bits) : first_(first), bits_(bits) {}
+
+    IpAddress first_;
+    unsigned bits_; // the length of the prefix in an IPv6 address
 };
 
 } // namespace janus::detail

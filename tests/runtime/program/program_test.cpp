@@ -121,6 +121,8 @@ TEST_CASE("a wrong command line ends the program with 2 before main", "[program]
     CHECK(run({"--workers"}, &seven).code == 2);
     CHECK(run({"--log-level", "loud"}, &seven).code == 2);
     CHECK(run({"--stuck-after", "soon"}, &seven).code == 2);
+    CHECK(has(run({"--trusted-proxies", "::1, proxy"}, &seven).err,
+              "--trusted-proxies: 'proxy' is not an IP address"));
 }
 
 TEST_CASE("a store that cannot be used ends the program with 2 before main", "[program][store]")
