@@ -35,12 +35,17 @@ for path in $(grep -o 'path: /[a-z]*' "$manifest" | cut -c7-); do
     await prints ok curl -fs "$admin$path"
 done
 
+series() { curl -fs "$admin/metrics" | sed '/^#/d; s/ [^ ]*$//'; }
+series >series_at_start
 shop --tls tls <<<$'move ann b\nadd ann apples\nmove ann a' >said.log 2>&1
 join_node c shop --tls tls --serve
 end_node c KILL
-for metric in $(sed -n '/^| `janus_/s/^| `\([a-z_]*\).*/\1/p' "$root/docs/operating.md"); do
-    await prints "# TYPE $metric " curl -fs "$admin/metrics"
-done
+has_evicted() { curl -fs "$admin/metrics" | grep '^janus_evictions_total.* 1$' >/dev/null; }
+await has_evicted
+diff series_at_start <(series) || give_up "a series did not exist from the start"
+diff <(sed -n 's/^| `\(janus_[a-z_]*\).*/\1/p' "$root/docs/operating.md" | sort) \
+    <(curl -fs "$admin/metrics" | awk '$2 == "HELP" { print $3 }' | sort) ||
+    give_up "the manual and the node name different metrics"
 expect 'janus_moves_total{reason="requested",outcome="moved"} 1' curl -fs "$admin/metrics"
 
 kill "${process[b]}"

@@ -73,7 +73,9 @@ void CommitQueue::send(StoreWrite write)
 {
     write.expect_etag = etag_;
     write_id_ = write.write_id;
-    sent_ = cell_.runtime->metrics.is_enabled() ? cell_.runtime->elapsed_nanoseconds() : 0;
+    sent_ = cell_.runtime->metrics.commit_duration.is_enabled()
+                ? cell_.runtime->elapsed_nanoseconds()
+                : 0;
     if (!completions_.is_worthwhile()) {
         return store_.commit(std::move(write), [self = shared_from_this()](CommitResult result) {
             self->committed(std::move(result));
@@ -94,8 +96,8 @@ void CommitQueue::committed(CommitResult result)
 {
     fault_ = std::move(result.fault);
     if (sent_ != 0) {
-        cell_.runtime->metrics.observe("commit_duration_seconds",
-                                       cell_.runtime->elapsed_nanoseconds() - sent_);
+        cell_.runtime->metrics.commit_duration.observe(
+            nanoseconds(cell_.runtime->elapsed_nanoseconds() - sent_));
     }
     if (result.status == StoreStatus::done) {
         go_on();
@@ -145,7 +147,7 @@ void CommitQueue::go_on()
 
 void CommitQueue::fail()
 {
-    cell_.runtime->metrics.count("store_errors_total", {{"kind", "commit"}});
+    cell_.runtime->metrics.store_errors.increment("commit");
     {
         LockGuard const guard(lock_);
         state_.store(State::failed, std::memory_order_release);

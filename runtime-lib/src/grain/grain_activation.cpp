@@ -122,6 +122,7 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     cell_.body = type_.make_body(cell_, *this, key_);
     cell_.phase.store(Phase::starting, std::memory_order_relaxed);
     current().effects = &now_->effects;
+    cell_.runtime->metrics.grains.add(1, type_.name);
     if (Witness* const witness = cell_.runtime->witness()) {
         witness->wakes(*this);
     }
@@ -161,11 +162,11 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
             hand_reminders_to_alarm(phase);
         }
         release_claims();
+        cell_.runtime->metrics.grains.add(-1, type_.name);
     }
     now_.reset();
     if (phase == Phase::starting) {
-        cell_.runtime->metrics.count("activations_total",
-                                     {{"type", type_.name}, {"outcome", "failed"}});
+        cell_.runtime->metrics.activations.increment(type_.name, "failed");
         refuse_messages(refusal_);
     }
     cell_.phase.store(Phase::asleep, std::memory_order_relaxed);

@@ -232,7 +232,7 @@ bool GrainActivation::migrate(Grain& grain, StoreRow const& row)
 // The state after on_activate is the one to begin with: activation writes nothing.
 void GrainActivation::activated()
 {
-    cell_.runtime->metrics.count("activations_total", {{"type", type_.name}, {"outcome", "ok"}});
+    cell_.runtime->metrics.activations.increment(type_.name, "ok");
     if (route_) {
         route_->activated();
     }

@@ -94,8 +94,8 @@ Behaviour GrainActivation::fire_reminder()
     if (Witness* const witness = cell_.runtime->witness()) {
         witness->reminds(*this, reminder.due);
     }
-    cell_.runtime->metrics.observe("reminder_delay_seconds",
-                                   (wall_milliseconds(cell_) - reminder.due) * 1'000'000);
+    cell_.runtime->metrics.reminder_delay.observe(
+        milliseconds(wall_milliseconds(cell_) - reminder.due));
     return now_->grain->on_reminder(reminder.name, Timestamp::from_milliseconds(reminder.due));
 }
 

@@ -53,7 +53,7 @@ bool GrainActivation::may_answer()
     }
     bool const is_held_up = permit == GrainRoute::Permit::lapsed;
     if (!std::exchange(now_->is_held_up, is_held_up) && is_held_up) {
-        cell_.runtime->metrics.count("held_turns_total");
+        cell_.runtime->metrics.held_turns.increment();
     }
     return !is_held_up;
 }

@@ -46,7 +46,7 @@ void Membership::recovered(std::uint64_t timeline, RecoveringStore::Recovery con
 {
     is_recovering_ = false;
     if (recovery.restored != 0) {
-        peers_.runtime().metrics.count("store_rollbacks_total");
+        peers_.runtime().metrics.store_rollbacks.increment();
         say(LogLevel::warning,
             "a standby has taken over that lacked the last writes; states written back: " +
                 std::to_string(recovery.restored));
@@ -70,7 +70,7 @@ bool Membership::may_have_died(std::uint64_t timeline) const
 // Rows and roster may name other owners and members than this node believes in.
 void Membership::rejoin_after_loss()
 {
-    peers_.runtime().metrics.count("store_rollbacks_total");
+    peers_.runtime().metrics.store_rollbacks.increment();
     say(LogLevel::error,
         "the store has lost its last writes; this node drops its grains and joins again");
     begin_as_new_member();

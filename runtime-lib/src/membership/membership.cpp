@@ -64,10 +64,10 @@ void Membership::tick()
     probes_->tick();
     reconsider();
     exchange();
-    if (Metrics& metrics = peers_.runtime().metrics; metrics.is_enabled()) {
-        metrics.set("promises_missing", {}, static_cast<double>(probes_->missing().len()));
-        metrics.set("store_contact_age_seconds", {},
-                    contact_ == Probes::never ? 0 : static_cast<double>(now() - contact_) / 1e3);
+    if (Metrics& metrics = peers_.runtime().metrics; metrics.promises_missing.is_enabled()) {
+        metrics.promises_missing.set(static_cast<double>(probes_->missing().len()));
+        metrics.store_contact_age.set(
+            contact_ == Probes::never ? 0 : static_cast<double>(now() - contact_) / 1e3);
     }
     bool const is_joining = !roster_.is_active(self_) && now() >= next_attempt_;
     peers_.net().after(is_joining ? 20 : 250, [this] { tick(); });
@@ -161,7 +161,7 @@ void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t 
         say(LogLevel::warning, "the store answers again");
     }
     if (has_failed_) {
-        peers_.runtime().metrics.count("store_errors_total", {{"kind", "members"}});
+        peers_.runtime().metrics.store_errors.increment("members");
         return say(LogLevel::error, "no heartbeat: " + result.fault);
     }
     if (contact_ == Probes::never && !result.warning.empty()) {

@@ -186,8 +186,8 @@ void Probes::take_answer(Contact& contact, ProbeFrame const& frame)
     std::int64_t const nanoseconds =
         std::clamp<std::int64_t>(frame.sent, 0, clock_.boot_nanoseconds());
     std::int64_t const sent = nanoseconds / 1'000'000;
-    peers_.runtime().metrics.observe("probe_duration_seconds",
-                                     clock_.boot_nanoseconds() - nanoseconds);
+    peers_.runtime().metrics.probe_duration.observe(
+        janus::nanoseconds(clock_.boot_nanoseconds() - nanoseconds));
     contact.has_answered = true;
     contact.has_hung_up = false;
     contact.heard = std::max(contact.heard, sent);

@@ -4,6 +4,8 @@
 
 #include <janus/detail/node/run_on.hpp>
 
+#include "grain/grain_host.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -32,10 +34,11 @@ AdminServer::AdminServer(Net& net, std::string const& address, Runtime& runtime,
                          std::function<std::string()> obstacle)
     : runtime_(runtime), obstacle_(std::move(obstacle))
 {
-    runtime_.metrics.enable();
-    for (char const* const counter : {"held_turns_total", "store_rollbacks_total"}) {
-        runtime_.metrics.count(counter, {}, 0);
+    std::vector<std::string_view> grain_types;
+    for (GrainType const* const type : program_grain_types()) {
+        grain_types.push_back(type->name);
     }
+    runtime_.metrics.enable(grain_types);
     std::string const bound =
         net.listen(address, [this](auto stream) { stream ? accept(std::move(stream)) : void(); });
     runtime_.log().write(LogLevel::info, "cluster: health and metrics are at http://" + bound);

@@ -221,10 +221,10 @@ void ClusterMember::roster_changed(Roster const& roster, NodeId self)
     if (roster.is_active(self) && roster.find(self)->is_draining) {
         request_end();
     }
-    runtime_.metrics.set("view_version", {}, static_cast<double>(roster.view));
+    runtime_.metrics.view_version.set(static_cast<double>(roster.view));
     for (std::string_view const status : {"joining", "active", "draining"}) {
         auto const count = std::ranges::count(roster.members, status, &Member::status_text);
-        runtime_.metrics.set("members", {{"status", status}}, static_cast<double>(count));
+        runtime_.metrics.members.set(static_cast<double>(count), status);
     }
 }
 
@@ -236,7 +236,7 @@ void ClusterMember::announce(Member const& member, bool is_first_sight)
     // In a simulation the usual would only hide what the program says.
     LogLevel const usual = tcp_ != nullptr ? LogLevel::info : LogLevel::debug;
     if (member.status == Member::dead) {
-        runtime_.metrics.count("evictions_total", {{"reason", member.reason.view()}});
+        runtime_.metrics.evictions.increment(member.reason.view());
         runtime_.log().write(LogLevel::warning,
                              who + " is declared dead by " + member.reason.to_std());
     } else if (member.status == Member::left) {
@@ -292,7 +292,6 @@ NodeReport ClusterMember::report()
     NodeReport report;
     for (auto const& [type, count] : placement_.counts()) {
         report.grains.push({String(type), count});
-        runtime_.metrics.set("grains", {{"type", type}}, static_cast<double>(count));
     }
     return report;
 }

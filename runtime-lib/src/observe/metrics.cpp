@@ -1,77 +1,63 @@
 #include "observe/metrics.hpp"
 
-#include <fmt/core.h>
-
-#include "observe/log_line.hpp"
-
 namespace janus::detail {
 
 namespace {
 
-std::string labels_text(Metrics::Labels labels)
+MetricLabel grain_type_label()
 {
-    std::string text;
-    for (auto const& [name, value] : labels) {
-        text += fmt::format("{}{}={}", text.empty() ? '{' : ',', name, json_quoted(value));
-    }
-    return text.empty() ? text : text + '}';
+    return {"type", {}};
 }
 
 } // namespace
 
-Metrics::Family& Metrics::family(std::string_view name, std::string_view type)
-{
-    return families_.try_emplace(std::string(name), Family{type, {}}).first->second;
-}
+Metrics::Metrics()
+    : members(registry_, "janus_members", "Members of the cluster that this node knows.",
+              {MetricLabel{"status", {"joining", "active", "draining"}}}),
+      view_version(registry_, "janus_view_version", "Version of this node's membership view."),
+      evictions(registry_, "janus_evictions_total",
+                "Members that this node has seen being declared dead.",
+                {MetricLabel{"reason", {"proof", "votes", "silence", "operator"}}}),
+      probe_duration(registry_, "janus_probe_duration_seconds",
+                     "Round-trip time of the probes that this node sends to other members."),
+      promises_missing(registry_, "janus_promises_missing",
+                       "Members from which this node has no current lease grant."),
+      held_turns(registry_, "janus_held_turns_total",
+                 "Times that a grain had to wait because this node's lease had lapsed."),
+      store_contact_age(registry_, "janus_store_contact_age_seconds",
+                        "Time since this node last reached the table of members in the store."),
+      store_rollbacks(registry_, "janus_store_rollbacks_total",
+                      "Times that the store was found to have lost acknowledged writes."),
+      store_errors(registry_, "janus_store_errors_total", "Store operations that have failed.",
+                   {MetricLabel{"kind", {"commit", "lookup", "members"}}}),
+      commit_duration(registry_, "janus_commit_duration_seconds",
+                      "Time that the store takes to commit the state of a grain."),
+      grains(registry_, "janus_grains", "Grains that are active on this node.",
+             {grain_type_label()}),
+      activations(registry_, "janus_activations_total",
+                  "Attempts to activate a grain on this node.",
+                  {grain_type_label(), MetricLabel{"outcome", {"ok", "failed"}}}),
+      moves(registry_, "janus_moves_total", "Attempts to migrate a grain away from this node.",
+            {MetricLabel{"reason", {"drain", "fill", "requested"}},
+             MetricLabel{"outcome", {"moved", "busy", "failed"}}}),
+      move_frozen(registry_, "janus_move_frozen_seconds",
+                  "Time for which a migration holds back new messages to its grain."),
+      reminder_delay(registry_, "janus_reminder_delay_seconds",
+                     "Time from when a reminder is due until it fires.")
+{}
 
-void Metrics::count(std::string_view counter, Labels labels, double by)
+void Metrics::enable(std::span<std::string_view const> grain_types)
 {
-    if (is_enabled()) {
-        LockGuard const guard(lock_);
-        family(counter, "counter").series[labels_text(labels)] += by;
+    for (MetricFamily* const family : registry_) {
+        family->enable(grain_types);
     }
-}
-
-void Metrics::set(std::string_view gauge, Labels labels, double value)
-{
-    if (is_enabled()) {
-        LockGuard const guard(lock_);
-        family(gauge, "gauge").series[labels_text(labels)] = value;
-    }
-}
-
-void Metrics::observe(std::string_view histogram, std::int64_t nanoseconds)
-{
-    static std::pair<double, std::string> const buckets[]{{0.001, R"(_bucket{le="0.001"})"},
-                                                          {0.01, R"(_bucket{le="0.01"})"},
-                                                          {0.1, R"(_bucket{le="0.1"})"},
-                                                          {1, R"(_bucket{le="1"})"},
-                                                          {10, R"(_bucket{le="10"})"}};
-    if (!is_enabled()) {
-        return;
-    }
-    double const seconds = static_cast<double>(nanoseconds) / 1e9;
-    LockGuard const guard(lock_);
-    auto& series = family(histogram, "histogram").series;
-    for (auto const& [limit, name] : buckets) {
-        series[name] += seconds <= limit ? 1 : 0;
-    }
-    series["_count"] += 1;
-    series["_sum"] += seconds;
 }
 
 std::string Metrics::text()
 {
-    LockGuard const guard(lock_);
     std::string all;
-    for (auto const& [name, family] : families_) {
-        all += fmt::format("# TYPE janus_{} {}\n", name, family.type);
-        for (auto const& [rest, value] : family.series) {
-            if (rest == "_count") {
-                all += fmt::format("janus_{}_bucket{{le=\"+Inf\"}} {}\n", name, value);
-            }
-            all += fmt::format("janus_{}{} {}\n", name, rest, value);
-        }
+    for (MetricFamily* const family : registry_) {
+        all += family->text();
     }
     return all;
 }

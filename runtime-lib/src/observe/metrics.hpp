@@ -1,40 +1,41 @@
 #pragma once
-// Metrics: what a node counts, for Prometheus. Names are given without `janus_`; labels never name
-// a key or an address. Until it is enabled a call costs one load. Any thread.
+// What a node measures for Prometheus. docs/operating.md explains each metric to operators.
 
-#include <atomic>
-#include <map>
-#include <string>
-
-#include "seams/lock.hpp"
+#include "observe/metric_family.hpp"
 
 namespace janus::detail {
 
+/// Every metric is a member, which does not compile without a name and a help text in the
+/// constructor. A label never holds a grain's key or an address. Any thread may use the metrics.
 class Metrics {
+    MetricFamily::Registry registry_; // first, because the members below add themselves to it
+
 public:
-    using Labels = std::initializer_list<std::pair<std::string_view, std::string_view>>;
+    Metrics();
 
-    void enable() noexcept { is_enabled_.store(true, std::memory_order_relaxed); }
-    bool is_enabled() const noexcept { return is_enabled_.load(std::memory_order_relaxed); }
-
-    void count(std::string_view counter, Labels labels = {}, double by = 1);
-    void set(std::string_view gauge, Labels labels, double value);
-    // Shown in seconds.
-    void observe(std::string_view histogram, std::int64_t nanoseconds);
-
-    // In the text format 0.0.4.
+    /// Creates every series with the value 0 and starts to record. Call it before a grain is
+    /// active.
+    void enable(std::span<std::string_view const> grain_types);
+    /// Returns all metrics in the text format 0.0.4 of Prometheus.
     std::string text();
 
-private:
-    struct Family {
-        std::string_view type;
-        std::map<std::string, double> series; // by what follows the name
-    };
-    Family& family(std::string_view name, std::string_view type);
+    GaugeMetric<1> members; ///< by status
+    GaugeMetric<0> view_version;
+    CounterMetric<1> evictions; ///< by reason
+    HistogramMetric probe_duration;
+    GaugeMetric<0> promises_missing;
+    CounterMetric<0> held_turns;
 
-    std::atomic<bool> is_enabled_{false};
-    Lock lock_;
-    std::map<std::string, Family> families_;
+    GaugeMetric<0> store_contact_age;
+    CounterMetric<0> store_rollbacks;
+    CounterMetric<1> store_errors; ///< by kind
+    HistogramMetric commit_duration;
+
+    GaugeMetric<1> grains;        ///< by type
+    CounterMetric<2> activations; ///< by type and outcome
+    CounterMetric<2> moves;       ///< by reason and outcome
+    HistogramMetric move_frozen;
+    HistogramMetric reminder_delay;
 };
 
 } // namespace janus::detail

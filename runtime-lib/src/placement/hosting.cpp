@@ -157,8 +157,7 @@ void Hosting::watch_move()
 
 void Hosting::give_up(std::string_view outcome)
 {
-    context_.runtime.metrics.count("moves_total",
-                                   {{"reason", move_->reason}, {"outcome", outcome}});
+    context_.runtime.metrics.moves.increment(move_->reason, outcome);
     move_.reset();
     stage_ = Stage::recalling;
 }

@@ -238,11 +238,10 @@ bool Route::look_up()
     }
     if (auto const move = std::move(move_)) {
         Metrics& metrics = context_.runtime.metrics;
-        metrics.count("moves_total",
-                      {{"reason", move->reason},
-                       {"outcome", result.row.owner == move->target ? "moved" : "failed"}});
-        metrics.observe("move_frozen_seconds",
-                        context_.runtime.elapsed_nanoseconds() - move->begun);
+        metrics.moves.increment(move->reason,
+                                result.row.owner == move->target ? "moved" : "failed");
+        metrics.move_frozen.observe(
+            nanoseconds(context_.runtime.elapsed_nanoseconds() - move->begun));
     }
     if (outcome == Lookup::Outcome::found) {
         found(std::move(result));
@@ -286,7 +285,7 @@ void Route::found(LoadResult result)
 // The grain may be awake somewhere all the same, so the members are asked in turn.
 void Route::store_failed(LoadResult const& result)
 {
-    context_.runtime.metrics.count("store_errors_total", {{"kind", "lookup"}});
+    context_.runtime.metrics.store_errors.increment("lookup");
     context_.placement.host.store_trouble().begin(grain().text(), result.fault);
     auto const roster = context_.placement.roster();
     if (result.fault.of_row || context_.now() - used_ > roster->settings.patience) {

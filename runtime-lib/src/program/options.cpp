@@ -112,20 +112,6 @@ void describe(CLI::App& app, Options& options)
                "a key in janus.toml, such as log_level.");
 }
 
-// Adds an option whose values are separated by commas, or are an array in janus.toml.
-CLI::Option* add_list(CLI::App& app, std::string const& name, List<String>& target,
-                      std::string const& help)
-{
-    auto const assign = [&target](std::vector<std::string> const& values) {
-        for (std::string const& value : values) {
-            target.push(value);
-        }
-    };
-    return app.add_option_function<std::vector<std::string>>(name, assign, help)
-        ->delimiter(',')
-        ->allow_extra_args(false);
-}
-
 void describe_proxies(CLI::App& app, Options& options)
 {
     add_list(app, "--trusted-proxies", options.trusted_proxies,
