@@ -52,5 +52,15 @@ kill "${process[b]}"
 await prints "503 Service Unavailable" curl -is "$admin/readyz"
 expect ok curl -fs "$admin/livez"
 end_node b 0
+
+# A node cannot join while the only member is frozen, but its admin port answers.
+kill -STOP "${process[a]}"
+start_node d shop --tls tls --serve --admin 127.0.0.1:0
+await has_said d "health and metrics are at"
+admin=$(grep -o 'http://[0-9.:]*' d.log)
+expect ok curl -fs "$admin/livez"
+expect "503 Service Unavailable" curl -sI "$admin/readyz"
+end_node d KILL
+kill -CONT "${process[a]}"
 end_node a TERM
 await has_said systemd STOPPING=1

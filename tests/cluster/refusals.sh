@@ -7,13 +7,13 @@ refused "cannot share the store 'memory'" shop --store memory
 refused "cannot share the store" shop --store :memory:
 refused "Write postgresql://" shop --store "host=db dbname=shop"
 refused "Write postgresql://" shop --store mysql://db/shop
-refused "is no address" shop --listen 7470
+refused "is not a valid address" shop --listen 7470
 refused "could act as a node" shop --listen 0.0.0.0:0
 refused "contradicts --tls" shop --tls x --insecure
 refused "no duration (like 500ms or 30s) (from JANUS_DRAIN)" env JANUS_DRAIN=soon shop
 echo 'clutser = "shop"' >wrong.toml
 refused "wrong.toml:1: 'clutser' is not an option" shop --config wrong.toml
-refused "is no address" shop --advertise nowhere
+refused "is not a valid address" shop --advertise nowhere
 refused "cannot use 'none': it has no ca.pem or ca.crt" shop --tls none
 refused "no cluster has used this store" janusc cluster nodes
 

@@ -1,6 +1,6 @@
 # Sockets and HTTP: our own clients in the simulator and on the real network, then those of others
-# (Node, ws, Python, curl, wrk, ab, Chromium, nginx, HAProxy). Without these their tests say
-# "skipped".
+# (Node, ws, Python, curl, wrk, ab, Chromium, nginx, HAProxy, promtool). Without these their tests
+# say "skipped".
 
 set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
 add_executable(net_site)
@@ -23,7 +23,7 @@ add_test(NAME "${JANUS_TEST_PREFIX}net/hangup"
   COMMAND janusc test --sim --seeds 20 --faults hangup "${here}/hangup_test.jan")
 set_tests_properties("${JANUS_TEST_PREFIX}net/hangup" PROPERTIES
   PASS_REGULAR_EXPRESSION "it has ended with 1006")
-foreach(name websocket second_client http_clients tls browser proxies)
+foreach(name websocket second_client http_clients tls browser proxies admin)
   add_test(NAME "${JANUS_TEST_PREFIX}net/${name}"
     COMMAND bash "${here}/with_node.sh" "$<TARGET_FILE_DIR:janusc>" "${here}/${name}.js")
 endforeach()

@@ -128,7 +128,7 @@ net: values seams scheduler message actor task transport
 http: values json encoding seams actor task transport net
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 node: values seams observe scheduler message actor grain supervision peer transport
-node: membership placement
+node: membership placement http
 program: values seams observe scheduler message actor store grain transport sim node'
 
 # Where a public header belongs that lies in no folder of its layer, as those below `detail` do.

@@ -23,8 +23,6 @@ struct ClusterOptions {
     // `host:port`. Empty: 127.0.0.1:0 with a file as store, else [::]:7470.
     std::string listen;
     std::string advertise;
-    // Of /livez, /readyz and /metrics; empty is off.
-    std::string admin;
     // A folder with ca.pem, node.pem and node.key, or with ca.crt, tls.crt and tls.key.
     std::string tls;
     // Do without, although other machines can connect.
@@ -53,6 +51,8 @@ struct Options {
     Duration shutdown = seconds(5);
     // Count what each actor does; `ActorSystem::tree` shows it.
     bool observe = false;
+    /// The `host:port` that serves /livez, /readyz and /metrics. If it is empty, there is none.
+    std::string admin;
     /// The IP addresses and CIDR ranges of the reverse proxies whose headers HTTP servers believe.
     /// If one is invalid, `http_listen` fails. See docs/proxies.md.
     List<String> trusted_proxies;

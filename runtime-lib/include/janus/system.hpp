@@ -29,6 +29,7 @@ class Node;
 class ActorSystem {
 public:
     // With `options.cluster` it waits until it is a member; throws ClusterError and StoreError.
+    // It also throws ClusterError if it cannot listen on `options.admin`.
     explicit ActorSystem(Options options = {}, Seams seams = {});
     ~ActorSystem();
     ActorSystem(ActorSystem const&) = delete;

@@ -1,93 +1,182 @@
 #include "node/admin_server.hpp"
 
+#include <optional>
+
 #include <fmt/core.h>
 
 #include <janus/detail/node/run_on.hpp>
+#include <janus/http.hpp>
 
-#include "grain/grain_host.hpp"
+#include "message/debugger.hpp"
+#include "node/node.hpp"
+#include "transport/tcp_net.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-std::string http_answer(std::string_view status, std::string_view body)
+constexpr char const* admin_methods = "GET, HEAD, OPTIONS";
+
+// The clients are a few probes and scrapers. They must not use up the program's memory or files.
+constexpr std::int64_t max_admin_connections = 64;
+constexpr HttpLimits admin_limits{.max_body = 8 * 1024};
+
+HttpResponse plain_response(std::int64_t status, std::string const& line)
 {
-    return fmt::format("HTTP/1.1 {}\r\nContent-Type: text/plain; version=0.0.4; charset=utf-8\r\n"
-                       "Content-Length: {}\r\nConnection: close\r\n\r\n{}",
-                       status, body.size(), body);
+    return http_response(status, line + '\n', "text/plain; charset=utf-8");
 }
 
-std::string health_answer(std::string const& obstacle)
+HttpResponse health_response(std::string const& problem)
 {
-    return obstacle.empty() ? http_answer("200 OK", "ok\n")
-                            : http_answer("503 Service Unavailable", obstacle + '\n');
+    return problem.empty() ? plain_response(200, "ok") : plain_response(503, problem);
 }
 
-Behaviour trial_turn([[maybe_unused]] std::shared_ptr<void const> held)
+// Finds out whether the workers of a node still take turns, by giving them an empty one.
+class LivenessCheck {
+public:
+    explicit LivenessCheck(Runtime& runtime) : runtime_(runtime) {}
+
+    // Starts a trial turn unless one is waiting. Returns the problem, or an empty string.
+    std::string run()
+    {
+        constexpr Duration max_wait = seconds(60); // twice the default of --stuck-after
+        Duration const now = milliseconds(runtime_.elapsed_milliseconds());
+        if (!runtime_.is_stopping() && !is_waiting_->exchange(true)) {
+            waiting_since_ = now;
+            start_function(runtime_, trial_turn(is_waiting_), true);
+        }
+        bool const is_stuck = *is_waiting_ && now - waiting_since_ >= max_wait;
+        return is_stuck ? "no worker has taken a turn for a minute" : "";
+    }
+
+private:
+    using Flag = std::shared_ptr<std::atomic<bool>>;
+
+    static Behaviour trial_turn(Flag is_waiting)
+    {
+        *is_waiting = false;
+        co_return;
+    }
+
+    Runtime& runtime_;
+    Flag const is_waiting_ = std::make_shared<std::atomic<bool>>(false);
+    Duration waiting_since_;
+};
+
+Options admin_node_options()
 {
-    co_return;
+    Options options;
+    options.workers = 1;
+    options.store = "memory";
+    options.shutdown = milliseconds(100); // a client with half a request must not delay the exit
+    return options;
 }
 
 } // namespace
 
-AdminServer::AdminServer(Net& net, std::string const& address, Runtime& runtime,
-                         std::function<std::string()> obstacle)
-    : runtime_(runtime), obstacle_(std::move(obstacle))
+class AdminServer::Endpoint {
+public:
+    Endpoint(Runtime& observed, Readiness readiness)
+        : observed_(observed), readiness_(std::move(readiness)), liveness_(observed),
+          node_(admin_node_options(), Seams{.log = &observed.log()})
+    {
+        hide_from_debugger(node_.runtime());
+    }
+
+    // Returns the port.
+    Result<std::int64_t, NetError> listen(std::string const& host, std::int64_t port)
+    {
+        Result<HttpServer, NetError> const server = run_on(node_.runtime(), [&] {
+            return http_listen(port, host, admin_limits.max_head, admin_limits.max_body,
+                               admin_limits.timeout, {}, max_admin_connections);
+        });
+        if (server.is_error()) {
+            return server.error();
+        }
+        start_function(node_.runtime(), serve(*server), true);
+        return server->port();
+    }
+
+private:
+    // Runs until the private node stops. The handlers take turns, so they need no lock.
+    Behaviour serve(HttpServer server)
+    {
+        auto serving =
+            server.serve([this](HttpRequest request) { return handle(std::move(request)); });
+        static_cast<void>(co_await serving);
+    }
+
+    Task<Result<HttpResponse, Error>> handle(HttpRequest request) { co_return respond(request); }
+
+    HttpResponse respond(HttpRequest const& request)
+    {
+        std::optional<HttpResponse> response = resource_at(request.path);
+        if (!response) {
+            return plain_response(404, "this port has only /livez, /readyz and /metrics");
+        }
+        if (request.method == "GET" || request.method == "HEAD") {
+            return *response;
+        }
+        // OPTIONS keeps the status of GET, because it is the default method of HAProxy's checks.
+        HttpResponse const other = request.method == "OPTIONS"
+                                       ? HttpResponse{response->status, {}, {}}
+                                       : plain_response(405, "this port can only be read");
+        return other.with_header("allow", admin_methods);
+    }
+
+    std::optional<HttpResponse> resource_at(String const& path)
+    {
+        if (path == "/metrics") {
+            return http_response(200, observed_.metrics.text(),
+                                 "text/plain; version=0.0.4; charset=utf-8");
+        }
+        if (path == "/readyz") {
+            return health_response(readiness_());
+        }
+        if (path == "/livez") {
+            return health_response(liveness_.run());
+        }
+        if (path == "*") { // the server as a whole, which only OPTIONS can ask about
+            return HttpResponse();
+        }
+        return std::nullopt;
+    }
+
+    Runtime& observed_;
+    Readiness const readiness_;
+    LivenessCheck liveness_;
+    Node node_; // last, so that its worker has stopped before the other members are destroyed
+};
+
+AdminServer::AdminServer(std::string const& address, Runtime& observed, Readiness readiness)
+    : endpoint_(std::make_unique<Endpoint>(observed, std::move(readiness)))
 {
     std::vector<std::string_view> grain_types;
     for (GrainType const* const type : program_grain_types()) {
         grain_types.push_back(type->name);
     }
-    runtime_.metrics.enable(grain_types);
-    std::string const bound =
-        net.listen(address, [this](auto stream) { stream ? accept(std::move(stream)) : void(); });
-    runtime_.log().write(LogLevel::info, "cluster: health and metrics are at http://" + bound);
+    observed.metrics.enable(grain_types);
+
+    auto const [given_host, given_port] = split_address(address);
+    if (given_port.empty()) {
+        throw ClusterError(fmt::format("'{}' is not a valid address for --admin\n"
+                                       "Write, for example, 127.0.0.1:7471.",
+                                       address));
+    }
+    std::string const host = given_host.empty() ? "0.0.0.0" : given_host;
+    Result<std::int64_t, NetError> const port = endpoint_->listen(host, std::stoi(given_port));
+    if (port.is_error()) {
+        throw ClusterError(
+            which(port.error()) == NetError::Case::AddressInUse
+                ? fmt::format("cannot listen on '{}': the address is in use\n"
+                              "Choose another one for --admin; port 0 is any free one.",
+                              address)
+                : fmt::format("--admin: {}", port.error().message().view()));
+    }
+    observed.log().write(LogLevel::info, fmt::format("admin: health and metrics are at http://{}",
+                                                     joined_address(host, std::to_string(*port))));
 }
 
-void AdminServer::accept(std::unique_ptr<Stream> stream)
-{
-    constexpr std::size_t most_clients = 64;
-    constexpr std::size_t longest_head = 8'192;
-    if (clients_.size() == most_clients) {
-        clients_.erase(clients_.begin());
-    }
-    Stream& client = *(clients_[++accepted_] = std::move(stream));
-    client.read([this, &client, number = accepted_,
-                 head = std::make_shared<std::string>()](std::string_view piece) {
-        bool const is_whole = (*head += piece).find("\r\n\r\n") != head->npos;
-        if (is_whole) {
-            client.write(answer(*head));
-        }
-        if (is_whole || piece.empty() || head->size() > longest_head) {
-            clients_.erase(number);
-        }
-    });
-}
-
-std::string AdminServer::answer(std::string_view request)
-{
-    request = request.substr(0, request.find_first_of(" ?", 4));
-    if (request == "GET /metrics") {
-        return http_answer("200 OK", runtime_.metrics.text());
-    }
-    if (request == "GET /readyz") {
-        return health_answer(obstacle_());
-    }
-    if (request == "GET /livez") {
-        return health_answer(workers_run() ? "" : "no worker has taken a turn for a minute");
-    }
-    return http_answer("404 Not Found", "GET /livez, /readyz or /metrics\n");
-}
-
-bool AdminServer::workers_run()
-{
-    if (trial_.expired() && !runtime_.is_stopping()) {
-        auto const held = std::make_shared<char>();
-        trial_ = held;
-        trial_begun_ = runtime_.elapsed_milliseconds();
-        start_function(runtime_, trial_turn(held), true);
-    }
-    return trial_.expired() || runtime_.elapsed_milliseconds() - trial_begun_ < 60'000;
-}
+AdminServer::~AdminServer() = default;
 
 } // namespace janus::detail

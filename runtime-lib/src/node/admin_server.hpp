@@ -1,32 +1,32 @@
 #pragma once
-// AdminServer: `/livez`, `/readyz` and `/metrics`, for `--admin`. It changes nothing, and answers
-// on the network's thread, also when the workers do not.
+// The port of `--admin`: `/livez`, `/readyz` and `/metrics`.
 
-#include <map>
-
-#include <janus/detail/seams/net.hpp>
-
-#include "message/runtime.hpp"
+#include <functional>
+#include <memory>
+#include <string>
 
 namespace janus::detail {
 
+class Runtime;
+
+/// An ordinary HTTP server on a private node with one worker (decision 99). It therefore answers
+/// while the observed node's workers are stuck or its actors are stopping, and it does not keep
+/// that node from becoming idle. Construct and destroy it on a thread that belongs to neither node.
 class AdminServer {
 public:
-    // `obstacle` says why the node should get no requests; empty if it should. Throws ClusterError.
-    AdminServer(Net& net, std::string const& address, Runtime& runtime,
-                std::function<std::string()> obstacle);
+    /// Returns why the node should get no requests, or an empty string if the node is ready. It is
+    /// called on the admin server's worker.
+    using Readiness = std::function<std::string()>;
+
+    /// Enables the metrics of `observed`, listens on `host:port` and logs the URL.
+    /// Throws ClusterError if the address cannot be used.
+    AdminServer(std::string const& address, Runtime& observed, Readiness readiness);
+    /// Closes the port and its connections without waiting for the clients.
+    ~AdminServer();
 
 private:
-    void accept(std::unique_ptr<Stream> stream);
-    std::string answer(std::string_view request);
-    bool workers_run();
-
-    Runtime& runtime_;
-    std::function<std::string()> const obstacle_;
-    std::map<std::uint64_t, std::unique_ptr<Stream>> clients_;
-    std::uint64_t accepted_ = 0;
-    std::weak_ptr<void const> trial_; // a turn that no worker has taken yet
-    std::int64_t trial_begun_ = 0;
+    class Endpoint;
+    std::unique_ptr<Endpoint> endpoint_;
 };
 
 } // namespace janus::detail

@@ -86,10 +86,6 @@ void ClusterMember::start()
 {
     ClusterOptions const& given = options_.cluster;
     RecoveringStore& store = placement_.host.shared_store();
-    if (!given.admin.empty()) {
-        admin_ = std::make_unique<AdminServer>(tcp_ ? *tcp_ : net_, given.admin, runtime_,
-                                               [this] { return obstacle(); });
-    }
     membership_.reset(
         new Membership({describe_self(), given.node.empty(), given.store_patience.millis()}, store,
                        peers_, clock_, lease_, *this));

@@ -6,7 +6,6 @@
 #include <janus/options.hpp>
 
 #include "membership/membership.hpp"
-#include "node/admin_server.hpp"
 #include "placement/balancer.hpp"
 
 namespace janus::detail {
@@ -64,7 +63,6 @@ private:
     Peers peers_;
     Placement placement_;
     Balancer balancer_;
-    std::unique_ptr<AdminServer> admin_;
     std::unique_ptr<Membership> membership_;
     std::vector<ActorRef<ClusterEvent>> watchers_; // on the network's thread
 

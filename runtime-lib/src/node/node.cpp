@@ -11,6 +11,7 @@
 #include "grain/reminder_scan.hpp"
 #include "grain/shutdown.hpp"
 #include "message/node_network.hpp"
+#include "node/admin_server.hpp"
 #include "node/cluster_member.hpp"
 #include "node/stop_actors.hpp"
 #include "observe/output_log.hpp"
@@ -106,9 +107,23 @@ ClusterMember& Node::join(Clock& clock)
     if (options_.ends_on_signals) {
         end_on_signals();
     }
+    open_admin_port();
     cluster_->start();
     start_reminder_scan(*grains_);
     return *cluster_;
+}
+
+void Node::open_admin_port()
+{
+    if (options_.admin.empty() || runtime_->executor() != nullptr) {
+        return;
+    }
+    admin_ = std::make_unique<AdminServer>(options_.admin, *runtime_, [this]() -> std::string {
+        if (cluster_) {
+            return cluster_->obstacle();
+        }
+        return runtime_->is_ending() || runtime_->is_stopping() ? "stopping" : "";
+    });
 }
 
 void Node::wait_until(std::function<bool()> const& holds, std::int64_t milliseconds)
@@ -186,6 +201,7 @@ void Node::stop()
     if (cluster_) {
         cluster_->disconnect();
     }
+    admin_.reset();
     runtime_->stop_threads();
     finish_backtraces();
     grains_->close();

@@ -14,6 +14,7 @@
 
 namespace janus::detail {
 
+class AdminServer;
 class ClusterMember;
 class Interrupts;
 class NameRegistry;
@@ -31,6 +32,9 @@ public:
     // has grains. Throws ClusterError and StoreError.
     ClusterMember& join(Clock& clock);
     void end_on_signals();
+    /// Opens the port of `--admin`, if the options name one and this is not a simulation. `join`
+    /// calls it for a member of a cluster. Throws ClusterError.
+    void open_admin_port();
     void stop();
     /// For simulations: ends the actors and grains of all these nodes, which stay members.
     static void stop_programs(std::span<Node* const> nodes);
@@ -56,6 +60,7 @@ private:
     std::unique_ptr<Runtime> runtime_;
     std::unique_ptr<GrainHost> grains_;
     std::unique_ptr<Interrupts> interrupts_;
+    std::unique_ptr<AdminServer> admin_; // null without --admin
     bool stopped_ = false;
 };
 

@@ -105,6 +105,7 @@ ActorSystem::ActorSystem(Options options, Seams seams)
     if (node_->options().ends_on_signals) {
         end_on_signals();
     }
+    node_->open_admin_port();
     // A simulated node that is alone starts with an empty store.
     if (seams.executor == nullptr) {
         detail::start_reminder_scan(node_->grains());

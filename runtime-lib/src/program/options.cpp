@@ -73,6 +73,17 @@ CLI::Option* add_list(CLI::App& app, std::string const& name, List<String>& targ
         ->allow_extra_args(false);
 }
 
+void add_address(CLI::App& app, char const* name, std::string& target, char const* help)
+{
+    app.add_option(name, target, help)->type_name("HOST:PORT")->check([](std::string const& text) {
+        return detail::split_address(text).second.empty()
+                   ? fmt::format("'{}' is not a valid address; write, for example, 10.0.0.5:7470 "
+                                 "or [::]:7470",
+                                 text)
+                   : std::string();
+    });
+}
+
 void describe(CLI::App& app, Options& options)
 {
     app.set_version_flag("--version", options.program + " (Janus " + version + ")");
@@ -107,6 +118,7 @@ void describe(CLI::App& app, Options& options)
     add_duration(app, "--stuck-after", options.stuck_after,
                  "replace a worker that makes no progress for so long");
     add_duration(app, "--shutdown", options.shutdown, "how long an actor may take to stop");
+    add_address(app, "--admin", options.admin, "for /livez, /readyz and /metrics");
     app.footer("Options end at the first other argument or at '--'; what follows belongs to the\n"
                "program. Each option has an environment form, such as JANUS_LOG_LEVEL, and\n"
                "a key in janus.toml, such as log_level.");
@@ -140,15 +152,6 @@ void describe_proxies(CLI::App& app, Options& options)
 
 void describe_cluster(CLI::App& app, ClusterOptions& cluster)
 {
-    auto const add_address = [&](char const* name, std::string& target, char const* help) {
-        app.add_option(name, target, help)
-            ->type_name("HOST:PORT")
-            ->check([](std::string const& text) {
-                return detail::split_address(text).second.empty()
-                           ? "'" + text + "' is no address (like 10.0.0.5:7470 or [::]:7470)"
-                           : std::string();
-            });
-    };
     app.option_defaults()->group("Cluster");
     app.add_option("--cluster", cluster.name,
                    "nodes with this name and the same store find each other")
@@ -157,9 +160,9 @@ void describe_cluster(CLI::App& app, ClusterOptions& cluster)
     app.add_option("--node", cluster.node, "this node's name (the host's and a number)")
         ->type_name("NAME");
     app.add_option("--zone", cluster.zone, "shown beside it")->type_name("NAME");
-    add_address("--listen", cluster.listen, "for other nodes (127.0.0.1:0; PostgreSQL: [::]:7470)");
-    add_address("--advertise", cluster.advertise, "where they reach this one");
-    add_address("--admin", cluster.admin, "for /livez, /readyz and /metrics");
+    add_address(app, "--listen", cluster.listen,
+                "for other nodes (127.0.0.1:0; PostgreSQL: [::]:7470)");
+    add_address(app, "--advertise", cluster.advertise, "where they reach this one");
     app.add_option("--tls", cluster.tls,
                    "with ca.pem, node.pem, node.key or ca.crt, tls.crt, tls.key")
         ->type_name("FOLDER");

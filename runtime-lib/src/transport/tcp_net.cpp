@@ -287,7 +287,7 @@ public:
     } catch (boost::system::system_error const& error) {
         std::string const text = "cannot listen on '" + address + "': " + error.code().message() +
                                  "\nChoose another address" +
-                                 (partners_ == Partners::nodes ? " for --listen or --admin" : "") +
+                                 (partners_ == Partners::nodes ? " for --listen" : "") +
                                  "; port 0 is any free one.";
         error.code() == asio::error::address_in_use ? throw AddressInUse(text)
                                                     : throw ClusterError(text);
