@@ -49,6 +49,8 @@ void warn_of_missing_hooks(Program& program, diagnostics::Diagnostics& diagnosti
     for (Actor& actor : program.actors) {
         HookEvidence evidence;
         for_each_root(actor, evidence);
+        for (Function* function : actor.functions)
+            evidence.visit_function(*function);
         for (Function const* function : actor.functions)
             if (is_hook_name(function->name) && !evidence.used.contains(function->name))
                 diagnostics.add(
