@@ -2,6 +2,7 @@
 
 #include "semantics/advice/option_words.hpp"
 #include "semantics/declare/declarations.hpp"
+#include "semantics/declare/stored_names.hpp"
 #include "semantics/declare/type_reader.hpp"
 
 #include <algorithm>
@@ -196,7 +197,7 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
     } else if (name == "evolve") {
         if (auto const at = choose(first, annotation.span, {"keep", "refuse"}))
             actor_.options.refuses_unknown = *at == 1;
-    } else if (annotation_text(&annotation).empty()) {
+    } else if (!is_valid_stored_name(annotation_text(&annotation))) {
         wrong(annotation, "write `@" + std::string(name) + "(\"module.Type\")`");
     } else if (name == "name") {
         actor_.options.stored_name = annotation_text(&annotation);

@@ -2,6 +2,7 @@
 
 #include "semantics/declare/declarations.hpp"
 
+#include <algorithm>
 #include <map>
 #include <string>
 
@@ -28,7 +29,7 @@ std::string_view one_name(Environment& environment, ast::Annotation const& annot
 {
     if (annotation.name.text == "was") {
         std::string_view const text = annotation_text(&annotation);
-        if (!text.empty() && text[0] != '#')
+        if (is_valid_stored_name(text))
             return text;
     } else if (annotation.arguments.size() == 1) {
         auto const* number = ast::get_if<ast::IntLiteral>(annotation.arguments[0].value);
@@ -45,6 +46,13 @@ std::string_view one_name(Environment& environment, ast::Annotation const& annot
 }
 
 } // namespace
+
+bool is_valid_stored_name(std::string_view name)
+{
+    return !name.empty() && name[0] != '#' && std::ranges::none_of(name, [](unsigned char byte) {
+        return byte < ' ' || byte == '"' || byte == '\\';
+    });
+}
 
 std::string_view read_stored_name(Environment& environment, ast::List<ast::Annotation> annotations)
 {

@@ -14,6 +14,10 @@ namespace janus::semantics {
 /// looked at.
 std::string_view read_stored_name(Environment& environment, ast::List<ast::Annotation> annotations);
 
+/// Returns whether `@name` or `@was` may give this name. It must not be empty, begin with `#`, or
+/// contain a quote, a backslash or a control character.
+bool is_valid_stored_name(std::string_view name);
+
 struct StoredName {
     std::string_view name;
     std::string_view stored_as;
