@@ -38,6 +38,13 @@ TEST_CASE("a URL is shown with everything but its passwords", "[store]")
           "postgresql://db/shop?user=ann@corp");
 }
 
+TEST_CASE("a password in the wrong part of a URL is not shown", "[store]")
+{
+    CHECK(!store_without_passwords("postgresql:///?dbname=postgresql://ann:hunter@db/shop"));
+    CHECK(!store_without_passwords("postgresql://ann%3Ahunter@db/shop"));
+    CHECK(!janus::detail::may_contain_password("write, for example, fd00::/8"));
+}
+
 TEST_CASE("no error of PostgreSQL's client shows a piece of a password", "[store]")
 {
     for (std::string const middle :

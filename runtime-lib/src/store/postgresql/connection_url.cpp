@@ -51,6 +51,12 @@ std::string public_parameters(std::string_view query, PQconninfoOption const* op
 {
     std::string kept;
     for (std::string_view const parameter : String(query).split("&")) {
+        // libpq would take a second URL or connection string for a plain name, and quote it.
+        String const lower = String(parameter).to_lower();
+        if (lower.starts_with("dbname=") &&
+            (lower.contains(":") || lower.contains("%3a") || lower.contains("%3d"))) {
+            refuse_url("dbname must be the name of a database, not another URL");
+        }
         if (!parameter.empty() && !is_secret(parameter.substr(0, parameter.find('=')), options)) {
             kept.append(kept.empty() ? "?" : "&").append(parameter);
         }
@@ -79,6 +85,9 @@ std::string url_without_passwords(std::string const& url)
         if (credentials.find('=', credentials.find('?')) != credentials.npos ||
             user.find('=') != user.npos) {
             refuse_url("it is unclear whether an @ ends the password or belongs to a parameter");
+        }
+        if (String(user).to_lower().contains("%3a")) {
+            refuse_url("the user name contains an encoded colon");
         }
         shown.append(user).append("@");
         rest.remove_prefix(at + 1);
