@@ -154,7 +154,14 @@ Result<String, DecodeError> url_join(String const& base, String const& reference
     if (from.is_error() || to.is_error()) {
         return from.is_error() ? from.error() : to.error();
     }
-    return String(detail::uri_text(detail::resolve_uri(*from, *to)));
+    String joined(detail::uri_text(detail::resolve_uri(*from, *to)));
+    // `http:g` is kept as RFC 3986 (5.4.2) resolves it, but an authority must be a valid one.
+    if (to->authority || !to->scheme) {
+        if (auto const url = url_parse(joined); url.is_error()) {
+            return url.error();
+        }
+    }
+    return joined;
 }
 
 String url_encode(String const& text)

@@ -37,6 +37,12 @@ void check_joins(std::string const& base, Examples examples)
     }
 }
 
+TEST_CASE("url.join does not return an HTTP URL without a host", "[url]")
+{
+    CHECK(joined("http://a/b/c", "//") == "error");
+    CHECK(joined("http://", "x") == "error");
+}
+
 TEST_CASE("url.join resolves the normal examples of RFC 3986", "[url]")
 {
     check_joins("http://a/b/c/d;p?q", {{"g:h", "g:h"},
