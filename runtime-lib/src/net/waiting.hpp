@@ -7,6 +7,7 @@
 #include <janus/net.hpp>
 
 #include "message/runtime.hpp"
+#include "values/error_text.hpp"
 
 namespace janus::detail {
 
@@ -92,7 +93,7 @@ template <class T> NetTask<T> as_result(Task<T> step)
     } catch (Cancelled const&) {
         throw;
     } catch (EscapedError const& escaped) { // of an accept function
-        co_return NetError{NetError::Failed{escaped.error().name()}};
+        co_return NetError{NetError::Failed{error_with_details(escaped.error())}};
     } catch (ClusterError const& error) { // of an address or of certificates
         co_return NetError{NetError::Failed{String(error.what()).replace("\n", ". ")}};
     }

@@ -88,13 +88,10 @@ void panic_no_error(std::source_location where)
 std::source_location place_in_program(std::source_location where, std::source_location here,
                                       std::string_view header)
 {
-    constexpr std::string_view this_file = __FILE__;
-    constexpr std::string_view sources =
-        this_file.substr(0, this_file.size() - std::string_view("values/error.cpp").size());
     std::string_view const file = where.file_name();
     // The headers lay elsewhere when the library was compiled.
-    bool const ours = file.starts_with(sources) ||
-                      file.find("/runtime-lib/include/janus/") != file.npos ||
+    bool const ours = file.find("runtime-lib/src/") != file.npos ||
+                      file.find("runtime-lib/include/janus/") != file.npos ||
                       file.starts_with(header.substr(0, header.rfind('/') + 1)) ||
                       file.find("/include/c++/") != std::string_view::npos;
     return ours ? here : where;
