@@ -107,6 +107,7 @@ template <class M> void deactivate(ActorRef<M> const& grain)
 // `co_await` it by name: everything changed so far is stored, and what was sent has left.
 inline detail::Saving save()
 {
+    detail::own_activation().request_save();
     return detail::Saving(detail::own_activation());
 }
 inline void reload()

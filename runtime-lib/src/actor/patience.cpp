@@ -16,10 +16,15 @@ namespace {
 // An actor that has slept since it was told is ended by its limit, and not just before.
 constexpr std::int64_t shortest_gain = 10; // milliseconds
 
-std::int64_t allowance(Patience const& patience, WaitsFor what) noexcept
+std::int64_t allowance(Patience const& patience, WaitsFor what, bool is_stopping) noexcept
 {
-    return what == WaitsFor::time ? patience.time
-                                  : std::min(Patience::with_others, patience.time / 2);
+    if (what == WaitsFor::time) {
+        return patience.time;
+    }
+    // Two grains that ask each other from on_deactivate would wait until they are ended. A fifth
+    // of the time is kept back for the rest of the hook and for the last commit.
+    return is_stopping ? patience.time - patience.time / 5
+                       : std::min(Patience::with_others, patience.time / 2);
 }
 
 } // namespace
@@ -71,8 +76,8 @@ bool gives_up_waiting(Cell& cell, Extras& extras) noexcept
 {
     Patience& patience = *extras.patience;
     Waiter const& waiter = *cell.waiter;
-    bool const cleans_up =
-        extras.shields > 0 || cell.phase.load(std::memory_order_relaxed) == Phase::stopping;
+    bool const is_stopping = cell.phase.load(std::memory_order_relaxed) == Phase::stopping;
+    bool const cleans_up = extras.shields > 0 || (is_stopping && extras.grain == nullptr);
     if (waiter.waits_for == WaitsFor::work || cleans_up || waiter.ready(waiter)) {
         patience.since = Patience::none;
         return false;
@@ -84,7 +89,8 @@ bool gives_up_waiting(Cell& cell, Extras& extras) noexcept
     if (!has_lost_patience(&cell)) {
         return false;
     }
-    std::int64_t const rest = allowance(patience, waiter.waits_for) - (now - patience.since);
+    std::int64_t const rest =
+        allowance(patience, waiter.waits_for, is_stopping) - (now - patience.since);
     if (rest <= 0) {
         patience.since = Patience::none;
         return true;

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include <fmt/core.h>
+
 #include <janus/codec.hpp>
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/error.hpp>
@@ -102,6 +104,12 @@ GrainActivation::Step GrainActivation::wake_up()
 GrainActivation::Step GrainActivation::begin_incarnation()
 {
     if (host_.refuses_activations()) {
+        if (has_message(cell_)) {
+            host_.report_once(LogLevel::warning,
+                              fmt::format("the program is ending, so messages to inactive grains "
+                                          "of the type {} are dropped",
+                                          shown_name(type_.name)));
+        }
         refuse_messages(AskError{AskError::ActorDead{}});
         tell(until_awake_);
         return Step::wait_for_message;
@@ -272,10 +280,7 @@ Option<String> GrainActivation::destination() const
 
 void GrainActivation::request_save()
 {
-    bool const last = cell_.phase.load(std::memory_order_relaxed) == Phase::stopping;
-    if (type_.persist != Persist::never && !(last && type_.persist == Persist::manual)) {
-        now_->save_wanted = true;
-    }
+    now_->save_wanted = type_.persist != Persist::never;
 }
 
 bool GrainActivation::is_saved() const
@@ -324,7 +329,6 @@ bool Loading::is_ready(Waiter const& waiter) noexcept
 
 void Saving::await_suspend(std::coroutine_handle<> caller) noexcept
 {
-    activation_.request_save();
     suspend(activation_.cell(), caller, *this);
 }
 

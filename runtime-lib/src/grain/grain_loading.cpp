@@ -6,6 +6,7 @@
 #include <janus/detail/codec/old_state.hpp>
 #include <janus/detail/grain/grain_activation.hpp>
 #include <janus/error.hpp>
+#include <janus/mailbox.hpp>
 
 #include "actor/failure.hpp"
 #include "grain/dropped_fields.hpp"
@@ -124,6 +125,10 @@ void GrainActivation::check_loaded()
     }
     if (result.status == StoreStatus::elsewhere) {
         refusal_ = AskError{AskError::ActiveElsewhere{result.owner_process}};
+        // The other process fires the reminders. If it dies, the scan reports the row again.
+        if (std::exchange(alarm_, nullptr) && !has_message(cell_)) {
+            throw EndsAlike{ExitReason{ExitReason::error{refusal_.name()}}};
+        }
         throw ActivationRefused(refusal_);
     }
     refusal_ = AskError{AskError::StorageFailed{false}};

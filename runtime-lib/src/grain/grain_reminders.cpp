@@ -44,8 +44,7 @@ void GrainActivation::remind(String const& name, Duration after, Duration every)
 
 void GrainActivation::forget(String const& name)
 {
-    now_->reminders.forget(name);
-    now_->reminders_changed = true;
+    now_->reminders_changed |= now_->reminders.forget(name);
 }
 
 void GrainActivation::note_overdue_row()
@@ -106,8 +105,7 @@ void GrainActivation::complete_reminder()
     if (type_.persist == Persist::manual && !now_->erased_state && !has_changed(Moment::mid_turn)) {
         request_save();
     }
-    now_->reminders.complete(alarm_->firing(), wall_milliseconds(cell_));
-    now_->reminders_changed = true;
+    now_->reminders_changed |= now_->reminders.complete(alarm_->firing(), wall_milliseconds(cell_));
     alarm_->complete_firing();
 }
 

@@ -161,9 +161,13 @@ void GrainActivation::save_now()
     }
 }
 
-// `@persist(.interval(…))`: the clock starts with the first message or reminder after a commit.
+// `@persist(.interval(…))`: the clock starts with the first message after a commit.
 bool GrainActivation::store_is_due()
 {
+    // A crash must not lose a reminder, so only a grain that decides by itself may hold one back.
+    if (now_->reminders_changed && type_.persist != Persist::manual) {
+        return true;
+    }
     if (type_.persist != Persist::interval) {
         return type_.persist == Persist::turn || now_->save_wanted;
     }
@@ -173,7 +177,7 @@ bool GrainActivation::store_is_due()
         now_->interval_runs = false;
         return true;
     }
-    if (!now_->interval_runs && (now_->took_message || now_->reminders_changed)) {
+    if (!now_->interval_runs && now_->took_message) {
         now_->interval_runs = true;
         arm(interval, cell_, now_milliseconds(cell_) + type_.persist_interval_ms);
     }

@@ -39,13 +39,18 @@ void Reminders::set(Reminder const& reminder, std::int64_t now)
     stored.push({reminder.name, reminder.due, reminder.period});
 }
 
-void Reminders::forget(String const& name)
+bool Reminders::forget(String const& name)
 {
+    std::int64_t const count = stored.len();
     stored = stored.filter([&name](auto const& entry) { return std::get<0>(entry) != name; });
+    return stored.len() != count;
 }
 
-void Reminders::complete(Reminder const& fired, std::int64_t now)
+bool Reminders::complete(Reminder const& fired, std::int64_t now)
 {
+    if (!contains(fired)) {
+        return false;
+    }
     for (auto const& [name, due, period] : std::exchange(stored, {})) {
         if (due != fired.due || name != fired.name) {
             stored.push({name, due, period});
@@ -54,6 +59,7 @@ void Reminders::complete(Reminder const& fired, std::int64_t now)
             stored.push({name, due + (missed + 1) * period, period});
         }
     }
+    return true;
 }
 
 } // namespace janus::detail

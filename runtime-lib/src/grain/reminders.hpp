@@ -36,10 +36,11 @@ public:
     /// Replaces the reminder of the same name. If that one is already due at `now`, it stays for
     /// one last firing, because it may be the very reason why the grain is running.
     void set(Reminder const& reminder, std::int64_t now);
-    void forget(String const& name);
+    /// Returns whether there was a reminder of that name.
+    bool forget(String const& name);
     /// Removes a reminder whose hook has completed, or moves a periodic one to its first period
-    /// after `now`.
-    void complete(Reminder const& fired, std::int64_t now);
+    /// after `now`. Returns false if the hook has already removed it.
+    bool complete(Reminder const& fired, std::int64_t now);
 
     /// The form in which the store has them: name, due time and period.
     List<std::tuple<String, std::int64_t, std::int64_t>> stored;

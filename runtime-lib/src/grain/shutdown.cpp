@@ -28,7 +28,7 @@ constexpr std::int64_t max_resumed = 8'192;
 struct RoundResult {
     std::atomic<bool> is_over{false};
     std::atomic<bool> has_deactivated{false};
-    std::atomic<bool> expects_messages{false}; // some inactive grain is about to get work
+    std::atomic<bool> expects_messages{false}; // other nodes may still send some
 };
 
 // All cells share this call. The round is over when the last of them has released it.
@@ -53,8 +53,10 @@ public:
             }
             grain.tell_when_asleep(address_of(cell),
                                    make_call([round = shared_from_this()](Cell&) {}));
-        } else if (!grain.is_awake() &&
-                   (has_message(cell) || (grain.route() && grain.route()->expects_messages()))) {
+        } else if (!grain.is_awake() && has_message(cell)) {
+            // The grain belongs to this round. If it lives on another node, its messages go there.
+            grain.tell_when_awake(address_of(cell), shared_from_this());
+        } else if (grain.route() != nullptr && grain.route()->expects_messages()) {
             result_->expects_messages = true;
         }
     }

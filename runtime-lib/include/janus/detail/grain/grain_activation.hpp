@@ -266,7 +266,7 @@ private:
     GrainActivation& activation_;
 };
 
-// Waits until everything changed so far is stored.
+/// Waits until the commits that were started, or requested with `request_save`, are stored.
 class [[nodiscard]] Saving : Waiter {
 public:
     explicit Saving(GrainActivation& activation)

@@ -47,6 +47,17 @@ template <class T> constexpr bool is_durable()
     }
 }
 
+template <class T> constexpr Persist persist_of()
+{
+    if constexpr (!is_durable<T>()) {
+        return Persist::never;
+    } else if constexpr (requires { actor_traits<T>::persist; }) {
+        return actor_traits<T>::persist;
+    } else {
+        return Persist::turn;
+    }
+}
+
 // The values behind the references that `janus_session` gives.
 template <class... Parts> std::tuple<Parts...> values_of(std::tuple<Parts&...>);
 template <class T> using SessionFields = decltype(values_of(std::declval<T&>().janus_session()));
@@ -226,6 +237,9 @@ private:
             activation().keep_session(
                 std::make_shared<SessionFields<T> const>(actor_->janus_session()));
         }
+        if constexpr (persist_of<T>() != Persist::manual) {
+            activation().request_save();
+        }
         Saving saving(activation());
         co_await saving;
         activation().deactivated();
@@ -268,17 +282,6 @@ template <class T> constexpr std::uint32_t revision_of()
         return static_cast<std::uint32_t>(actor_traits<T>::revision);
     } else {
         return 1;
-    }
-}
-
-template <class T> constexpr Persist persist_of()
-{
-    if constexpr (!is_durable<T>()) {
-        return Persist::never;
-    } else if constexpr (requires { actor_traits<T>::persist; }) {
-        return actor_traits<T>::persist;
-    } else {
-        return Persist::turn;
     }
 }
 
