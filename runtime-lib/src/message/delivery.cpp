@@ -218,7 +218,8 @@ Delivery predict_strict(Address to, Envelope const& envelope, EffectBuffer& effe
     if (is_elsewhere(to)) {
         return to.cell->runtime->nodes->has_room(to, true) ? Delivery::delivered : Delivery::full;
     }
-    if (to.is_grain() && to.cell->generation.load(std::memory_order_acquire) != to.generation) {
+    if (to.cell != nullptr && to.is_grain() &&
+        to.cell->generation.load(std::memory_order_acquire) != to.generation) {
         to = present_address(to);
     }
     if (to.cell == nullptr || (!to.is_grain() && !is_alive(to))) {
