@@ -139,6 +139,16 @@ TEST_CASE("chains with blocks and comments, and an arm behind its match", "[form
     CHECK(format(text) == text);
 }
 
+TEST_CASE("a variable called end closes no block", "[formatter]")
+{
+    std::string const text = "func main() do\n"
+                             "    let end = 4\n"
+                             "    println(1) when end < 5\n"
+                             "    println(2)\n"
+                             "end\n";
+    CHECK(format(text) == text);
+}
+
 TEST_CASE("what does not parse is left alone", "[formatter]")
 {
     CHECK(format("let   = 5\n") == "let   = 5\n");

@@ -96,6 +96,22 @@ constexpr auto syntax_table = std::to_array<Explanation>({
      "        println(1)\n"
      "    end\n"
      "end\n"},
+    {Code::P0030,
+     "The indentation shows other blocks than `do` and `end` do, so an `end` is probably missing,\n"
+     "misplaced or doubled. Correct the `end`, or the indentation if the blocks are as intended.",
+     "func main() do\n"
+     "    for n in 1..3 do\n"
+     "        println(n)\n"
+     "    println(\"done\")\n"
+     "    end\n"
+     "end\n"},
+    {Code::P0031,
+     "A line that starts with `(`, `[`, `&`, `|` or the sign `-` is a new statement, however it\n"
+     "is indented. To continue an expression, end the line above with the operator or bracket.",
+     "func low_bits(n: i64) -> i64 do\n"
+     "    abs(n)\n"
+     "        & 255\n"
+     "end\n"},
 });
 
 } // namespace

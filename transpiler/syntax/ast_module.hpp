@@ -57,6 +57,8 @@ struct Module {
     bool complete = false;         // no syntax error
     std::unordered_set<std::string_view> lost_names;   // declared where the syntax is wrong
     std::unordered_set<std::string_view> record_names; // see syntax/undeclared_records.hpp
+    /// The indexes of the `end` tokens that are names, as in `end - start`, and close no block.
+    std::vector<std::uint32_t> names_spelled_end;
 };
 
 } // namespace janus::ast

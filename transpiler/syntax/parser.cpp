@@ -2,6 +2,7 @@
 
 #include "syntax/builder/builder.hpp"
 #include "syntax/grammar/control.hpp"
+#include "syntax/layout_check.hpp"
 #include "syntax/lexer/lexer.hpp"
 #include "syntax/repair/lost_names.hpp"
 #include "syntax/repair/repair.hpp"
@@ -11,6 +12,7 @@
 #include <algorithm>
 #include <memory>
 #include <set>
+#include <span>
 #include <utility>
 
 namespace janus::syntax {
@@ -28,7 +30,7 @@ public:
            std::vector<std::uint32_t> const& damaged, Arena& arena,
            diagnostics::Diagnostics& diagnostics)
         : file_(file), list_(list), diagnostics_(diagnostics), input_(list, file.text()),
-          builder_(file, list, arena, diagnostics)
+          builder_(file, list, arena, diagnostics), layout_(list, file)
     {
         for (auto const offset : damaged) {
             damaged_lines_.insert(file.position(offset).line);
@@ -50,6 +52,9 @@ public:
         report_errors();
     }
     std::vector<SyntaxError> const& errors() { return input_.errors(); }
+    /// The contradictions between indentation and parse, up to the first syntax error.
+    std::vector<diagnostics::Diagnostic> const& layout_errors() const { return layout_errors_; }
+    std::vector<std::uint32_t> const& names_spelled_end() const { return names_spelled_end_; }
 
     /// How many tokens were not understood.
     std::size_t lost_tokens() const
@@ -97,12 +102,30 @@ private:
         }
         report_errors();
         if (found) {
-            builder_.item(NodeView(input_.nodes().data()), items);
+            NodeView const item(input_.nodes().data());
+            builder_.item(item, items);
+            note_names_spelled_end();
+            if (input_.errors().empty() && layout_errors_.size() < max_errors) {
+                if (auto problem = layout_.check(item)) {
+                    layout_errors_.push_back(std::move(*problem));
+                }
+            }
         } else if (input_.kind() != TokenKind::end_of_file) {
             skip_from(input_.token());
             return true;
         }
         return found;
+    }
+
+    void note_names_spelled_end()
+    {
+        for (Node const& node : std::span(input_.nodes()).first(input_.cursor().node)) {
+            bool const is_name =
+                node.kind == NodeKind::name || node.kind == NodeKind::name_expression;
+            if (is_name && list_.kinds[node.first] == TokenKind::keyword_end) {
+                names_spelled_end_.push_back(node.first);
+            }
+        }
     }
 
     void skip_from(std::uint32_t token)
@@ -153,6 +176,9 @@ private:
     diagnostics::Diagnostics& diagnostics_;
     grammar::TokenInput input_;
     Builder builder_;
+    LayoutCheck layout_;
+    std::vector<std::uint32_t> names_spelled_end_;
+    std::vector<diagnostics::Diagnostic> layout_errors_;
     std::set<std::uint32_t> damaged_lines_;
     bool cut_short_ = false; // an unclosed comment or string swallowed the rest of the file
     std::size_t reported_ = 0;
@@ -164,6 +190,8 @@ struct Attempt {
     std::vector<ast::Item> items;
     std::unordered_set<std::string_view> lost_names;
     std::vector<SyntaxError> errors; // those of the grammar
+    std::vector<diagnostics::Diagnostic> layout_errors;
+    std::vector<std::uint32_t> names_spelled_end;
     std::size_t cost = 0;
 };
 
@@ -181,6 +209,8 @@ Attempt read(source::SourceFile const& file, TokenList const& list,
     result.items = parser.run();
     result.lost_names = parser.lost();
     result.errors = parser.errors();
+    result.layout_errors = parser.layout_errors();
+    result.names_spelled_end = parser.names_spelled_end();
     result.cost = result.diagnostics.error_count(file.id()) * error_cost -
                   errors.size() * (error_cost / 2) + parser.lost_tokens();
     return result;
@@ -234,6 +264,7 @@ ast::Module parse(source::SourceFile const& file, diagnostics::Diagnostics& diag
     }
     auto lexed = lex(file, diagnostics);
     module.comments = std::move(lexed.comments);
+    std::vector<diagnostics::Diagnostic> layout_errors;
     if (lexed.readable) {
         auto const before = diagnostics;
         auto best = read(file, lexed.list, {}, lexed.damaged, *module.arena, before);
@@ -242,11 +273,18 @@ ast::Module parse(source::SourceFile const& file, diagnostics::Diagnostics& diag
         }
         module.items = module.arena->list(std::move(best.items));
         module.lost_names = std::move(best.lost_names);
+        module.names_spelled_end = std::move(best.names_spelled_end);
         diagnostics = std::move(best.diagnostics);
+        layout_errors = std::move(best.layout_errors);
     }
     module.complete = diagnostics.error_count() == errors_before;
     if (module.complete) {
         module.record_names = undeclared_records(lexed.list, file.text());
+        // In a file with other syntax errors, these would only repeat them.
+        for (auto const& problem : layout_errors) {
+            diagnostics.add(problem);
+        }
+        module.complete = layout_errors.empty();
     }
     return module;
 }

@@ -165,7 +165,10 @@ std::string format(source::SourceFile const& file, ast::Module const& module)
         return std::string(file.text());
     }
     diagnostics::Diagnostics unused;
-    auto const lexed = lex(file, unused);
+    auto lexed = lex(file, unused);
+    for (std::uint32_t const token : module.names_spelled_end) {
+        lexed.list.kinds[token] = T::identifier;
+    }
     std::vector<std::uint32_t> shared_ends;
     find_shared_ends(module.items, shared_ends);
     return Formatter(file, lexed, std::move(shared_ends)).run();

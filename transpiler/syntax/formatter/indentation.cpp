@@ -157,6 +157,8 @@ bool Indentation::begins_operator(std::uint32_t first) const
     case T::keyword_catch:
     case T::question_dot:
         return true;
+    case T::minus:
+        return list_.spaced(first + 1) && !arm(first);
     case T::dot:
         return kind(first + 1) != T::brace_open && !arm(first);
     case T::keyword_with:

@@ -221,7 +221,9 @@ void Spacing::classify_operator(std::uint32_t token)
     bool const before = list_.spaced(token);
     bool const after = list_.spaced(token + 1);
     switch (kind(token)) {
-    case T::minus:
+    case T::minus: // At the start of a line, the space makes it a subtraction.
+        roles_[token] = operand || (continues && after) ? Role::infix : Role::prefix;
+        return;
     case T::ampersand:
     case T::star_star:
         roles_[token] = operand ? Role::infix : Role::prefix;

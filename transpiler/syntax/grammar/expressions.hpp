@@ -65,7 +65,8 @@ inline std::uint32_t operator_size(TokenInput const& in, std::uint32_t index, bo
         bool const shift = touches && next == T::greater;
         return shift ? (after_break ? 0 : 2) : 1;
     }
-    case T::minus:
+    case T::minus: // At the start of a line, `- x` subtracts and `-x` is a new statement.
+        return !after_break || (in.list().spaced(index + 1) && !arm_at(in, index)) ? 1 : 0;
     case T::bar:
     case T::caret:
     case T::ampersand:

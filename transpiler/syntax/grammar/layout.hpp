@@ -3,7 +3,7 @@
 #include "syntax/grammar/input.hpp"
 
 /// Indentation and line breaks as hints about where things begin. Used only to place errors and to
-/// go on after them: a correct program never depends on its indentation.
+/// go on after them: the parse of a correct program never depends on its indentation.
 namespace janus::grammar {
 
 using T = TokenKind;
