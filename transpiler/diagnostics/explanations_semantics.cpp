@@ -144,8 +144,8 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "end\n"},
     {Code::W0007, "A value that no arm matches is passed over in silence.", ""},
     {Code::W0008,
-     "The call can fail and nothing looks at the error. Handle it with `catch`, or pass it on with "
-     "`?`.",
+     "A value that is or contains an error is dropped. Handle the error with `catch`, or pass it\n"
+     "on with `?`. To ignore it on purpose, write `_ = …`.",
      "error E { Bad }\n"
      "func risky() -> i64 ! E do\n"
      "    fail E.Bad\n"
@@ -208,6 +208,14 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    func on_start() do println(\"hello\") end\n"
      "end\n"
      "func main() do spawn Greeter end\n"},
+    {Code::W0024,
+     "The expression only computes a value, and nothing uses that value. Often an assignment, a\n"
+     "`return` or the result type of the function is missing.",
+     "func main() do\n"
+     "    var names = [\"Grace\", \"Ada\"]\n"
+     "    names.sorted()\n"
+     "    println(names)\n"
+     "end\n"},
     {Code::C0001, "Janus has this, but this version of janusc does not.", ""},
     {Code::C0002, "A fault of janusc itself. Please report it with the source that caused it.", ""},
     {Code::C0003,

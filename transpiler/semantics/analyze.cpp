@@ -1,6 +1,7 @@
 #include "semantics/analyze.hpp"
 
 #include "semantics/analyse/captures.hpp"
+#include "semantics/analyse/dropped_values.hpp"
 #include "semantics/analyse/growing_types.hpp"
 #include "semantics/analyse/lost_updates.hpp"
 #include "semantics/analyse/missing_hooks.hpp"
@@ -331,6 +332,7 @@ std::unique_ptr<Program> Analysis::run()
     warn_of_equal_overloads();
     order_modules();
     check_bodies();
+    warn_of_dropped_values(environment_);
     warn_of_unused_imports();
     check_sendable(*program_, environment_.diagnostics);
     if (environment_.diagnostics.has_errors())

@@ -216,7 +216,8 @@ void Body::match_switch(Match& match, cpp::Expr const& subject, Target const& ta
     add(std::move(choice));
     // The compiler does not know that an enum holds no other value.
     bool const must = target.kind != Target::Kind::discard;
-    if (must && !otherwise && (!all || target.kind == Target::Kind::return_))
+    bool const leaves = match.type->kind == TypeKind::never || target.kind == Target::Kind::return_;
+    if (!otherwise && (leaves || (must && !all)))
         add(cpp::expression(cpp::call("janus::panic", {text_literal("P005", false, false),
                                                        text_literal("no match", false, false)})));
 }

@@ -21,6 +21,20 @@ namespace janus::semantics {
 using diagnostics::Code;
 using diagnostics::Diagnostic;
 
+/// A value that the program computes and does not use; see analyse/dropped_values.hpp.
+struct DroppedValue {
+    enum class Place : std::uint8_t {
+        statement,
+        fallback,  // `f() catch 0`, where `f` has no value to replace
+        binding,   // `let local = value`, which drops the value only if `local` stays unused
+        with_step, // a step of a `with` that has no `else`
+        closing,   // the call of `close` that ends a `using`
+    };
+    Expr* value = nullptr;
+    Place place = Place::statement;
+    Local const* local = nullptr;
+};
+
 /// The prelude's types that the language itself refers to.
 struct Builtins {
     Struct* string = nullptr;
@@ -183,6 +197,7 @@ struct Environment {
     std::unordered_map<Actor const*, std::unordered_set<Case const*>> received_inside;
     /// Impls of built-in traits with mistakes: what they were to provide is not missed elsewhere.
     std::vector<Impl const*> broken_impls;
+    std::vector<DroppedValue> dropped_values;
     /// Type parameters of which a bound was missed already.
     std::set<std::pair<TypeRef, TypeRef>> missed_bounds;
     std::unordered_map<std::string, Struct*> records; // see undeclared_record.hpp

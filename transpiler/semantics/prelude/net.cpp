@@ -92,7 +92,8 @@ struct HttpResponse {
 @cpp("janus::HttpServer")
 struct HttpServer {
     @property func port(self) -> i64
-    @waits func serve(self, handler: async fn(HttpRequest) -> !HttpResponse) -> void ! NetError
+    @optional @waits func serve(self,
+        handler: async fn(HttpRequest) -> !HttpResponse) -> void ! NetError
     func stop(self)
 }
 

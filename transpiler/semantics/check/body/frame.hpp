@@ -70,7 +70,12 @@ struct Spread {
     Expr* map;
 };
 
-enum class Want : std::uint8_t { nothing, value };
+/// What the place of an expression does with its value.
+enum class Want : std::uint8_t {
+    nothing, // The value is dropped.
+    outcome, // The expression ends a `void ! E` body: an error is returned, other values dropped.
+    value,
+};
 
 /// The role of a name at its place.
 enum class Role : std::uint8_t { value, callee, target };

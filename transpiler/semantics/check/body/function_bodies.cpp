@@ -72,15 +72,12 @@ void FunctionBodies::function_body(Function& function, ast::Block const& syntax)
     std::vector<Stmt*> const guards = parts_.contexts.enter(function);
     before.insert(before.end(), guards.begin(), guards.end());
     TypeRef const result = function.result;
-    bool const nothing = !result || result->kind == TypeKind::void_;
-    bool const fallible_nothing =
-        result && result->kind == TypeKind::result && result->arguments[0]->kind == TypeKind::void_;
-    Expr* body = parts_.statements.block(
-        syntax, nothing || fallible_nothing ? Want::nothing : Want::value, result);
+    Want const want = result ? parts_.statements.want_of_body(result) : Want::nothing;
+    Expr* body = parts_.statements.block(syntax, want, result);
     bool const diverges = resolve(body->type)->kind == TypeKind::never;
     if (frame.infer_result) {
         infer_result_of(function, frame, *body, syntax);
-    } else if (fallible_nothing && !diverges) {
+    } else if (want == Want::outcome && !diverges) {
         // Falling off the end is success.
         auto* done = node<Jump>(ExprKind::return_, closing(syntax.span), scalar(TypeKind::never));
         done->value = convert(Conversion::ok, unit(closing(syntax.span)), result);
@@ -88,7 +85,7 @@ void FunctionBodies::function_body(Function& function, ast::Block const& syntax)
         parts_.contracts.end_contracts(made);
         parts_.contracts.append(made, wrap(done));
         made.type = scalar(TypeKind::never);
-    } else if (!nothing && !diverges) {
+    } else if (want == Want::value && !diverges) {
         auto& made = as<Block>(*body);
         bool const valued = made.value && resolve(made.value->type)->kind != TypeKind::void_;
         if (valued) {

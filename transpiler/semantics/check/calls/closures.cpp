@@ -110,9 +110,8 @@ Expr* Closures::closure(ast::Closure const& expression, TypeRef expected)
     else if (shaped)
         frame.result = wanted->arguments.back();
     body_.push_frame(frame);
-    bool const nothing = frame.result && resolve(frame.result)->kind == TypeKind::void_;
-    Expr* body = parts_.statements.block(*expression.body, nothing ? Want::nothing : Want::value,
-                                         frame.result);
+    Want const want = frame.result ? parts_.statements.want_of_body(frame.result) : Want::value;
+    Expr* body = parts_.statements.block(*expression.body, want, frame.result);
     body_.pop_frame();
     body_.scopes.pop();
     body_.null_tests.leave_closure(tested);

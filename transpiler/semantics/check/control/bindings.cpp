@@ -81,6 +81,7 @@ Stmt* Statements::let(ast::Let const& syntax)
         parts_.members.as_view(value);
         made->local =
             declare(name.text, name.span, declared ? declared : value->type, syntax.mutable_);
+        drop_if_unused(*made);
         parts_.contexts.note(*made->local, *value);
         if (may_be_size(syntax.value))
             environment_.local_constants.emplace(made->local, syntax.value);
@@ -119,6 +120,7 @@ Stmt* Statements::var(ast::Var const& syntax)
                           "`" + std::string(syntax.name.text) + "` is already a `let` here"}
                    .at(earlier->span, "declared here"));
     made->local = declare(syntax.name.text, syntax.name.span, type, true);
+    drop_if_unused(*made);
     return made;
 }
 

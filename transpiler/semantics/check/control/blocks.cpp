@@ -36,7 +36,8 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
         }
         // A statement that could not be read may have been the `return`.
         diverges = diverges || (last && syntax.kind == ast::StmtKind::error);
-        if (Stmt* lowered = statement(syntax)) {
+        if (Stmt* lowered =
+                statement(syntax, last && want == Want::outcome ? want : Want::nothing)) {
             made.push_back(lowered);
             if (lowered->kind == StmtKind::expression &&
                 resolve(static_cast<ExprStmt*>(lowered)->value->type)->kind == TypeKind::never)

@@ -18,7 +18,7 @@ void Branches::unify_branches(std::vector<Expr**> const& branches, Want want, Ty
         all.push_back(*branch);
         all_never = all_never && resolve((*branch)->type)->kind == TypeKind::never;
     }
-    if (want == Want::nothing || all_never) {
+    if (want != Want::value || all_never) {
         type = scalar(all_never && !branches.empty() ? TypeKind::never : TypeKind::void_);
         return;
     }

@@ -21,7 +21,7 @@ Stmt* Statements::defer(ast::Defer const& syntax)
 }
 
 /// `using r := e do … end`: a block whose end closes the resource, however it is left.
-Stmt* Statements::using_(ast::Using const& syntax)
+Stmt* Statements::using_(ast::Using const& syntax, Want want)
 {
     need_service(syntax.name.span, "using blocks");
     TypeRef const declared = syntax.type ? types().read(syntax.type) : nullptr;
@@ -49,13 +49,14 @@ Stmt* Statements::using_(ast::Using const& syntax)
         Expr* closed = parts_.function_calls.call_function(
             *methods.front(), {resource, {}, syntax.name.span}, nullptr, {});
         body_.awaited.pop_back();
+        environment_.dropped_values.push_back({closed, DroppedValue::Place::closing});
         auto* body = node<Block>(ExprKind::block, syntax.span, scalar(TypeKind::void_));
         body->statements = list(std::vector<Stmt*>{wrap(closed)});
         closing->body = body;
         statements.push_back(closing);
         break;
     }
-    Expr* body = block(*syntax.body, Want::nothing, nullptr);
+    Expr* body = block(*syntax.body, want, nullptr);
     bool const leaves = resolve(body->type)->kind == TypeKind::never;
     statements.push_back(wrap(body));
     body_.scopes.pop();

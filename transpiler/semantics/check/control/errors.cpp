@@ -62,7 +62,7 @@ Expr* Errors::unwrap(ast::Wrapped const& expression)
                         type->arguments[0], expression.span);
 }
 
-Expr* Errors::catch_(ast::Catch const& expression, TypeRef expected)
+Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef)
 {
     Expr* operand = parts_.channels.check_fallible(expression.operand);
     TypeRef const type = resolve(operand->type);
@@ -81,21 +81,21 @@ Expr* Errors::catch_(ast::Catch const& expression, TypeRef expected)
     if (expression.binding && expression.binding.text != "_")
         made->binding = declare(expression.binding.text, expression.binding.span, error, false);
     bool const void_value = resolve(value)->kind == TypeKind::void_;
-    if (expression.form == ast::CatchForm::value && !expression.body) {
-        made->handler = void_value ? parts_.expressions.value_or_effect(expression.value,
-                                                                        Want::nothing, nullptr)
-                                   : check(expression.value, value);
+    if (void_value) {
+        Want const effect = want == Want::outcome ? want : Want::nothing;
+        made->handler = expression.body
+                            ? parts_.statements.block(*expression.body, effect, nullptr)
+                            : parts_.statements.as_statement(expression.value, effect,
+                                                             DroppedValue::Place::fallback);
     } else {
-        made->handler =
-            parts_.statements.block(*expression.body, void_value ? Want::nothing : Want::value,
-                                    void_value ? nullptr : value);
+        made->handler = expression.body
+                            ? parts_.statements.block(*expression.body, Want::value, value)
+                            : check(expression.value, value);
     }
     body_.scopes.pop();
-    if (!void_value && ok && resolve(made->handler->type)->kind == TypeKind::void_) {
-        // As a statement the value is dropped anyway; the handler needs none.
-        if (!expected)
-            return made;
-    }
+    // As a statement the value is dropped anyway; the handler needs none.
+    if (want != Want::value && resolve(made->handler->type)->kind == TypeKind::void_)
+        return made;
     if (!void_value)
         made->handler = coerce(made->handler, value);
     return made;

@@ -12,14 +12,13 @@ public:
     using BodyPart::BodyPart;
 
     Expr* propagate(ast::Wrapped const& expression);
+    /// Applies `?` to an operand that is already checked.
+    Expr* propagated(Expr* operand, Span span);
     Expr* unwrap(ast::Wrapped const& expression);
-    Expr* catch_(ast::Catch const& expression, TypeRef expected);
+    Expr* catch_(ast::Catch const& expression, Want want, TypeRef expected);
     /// Checks the rest behind `?.` with the value inside: `x?.f`, `x?.f(…)`, `x?.[i]`.
     Expr* inside_option(ast::Expr const& base, Span span, std::function<Expr*(Expr*)> const& rest);
     Expr* option_member(ast::Member const& expression);
-
-private:
-    Expr* propagated(Expr* operand, Span span);
 };
 
 } // namespace janus::semantics

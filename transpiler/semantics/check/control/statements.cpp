@@ -22,7 +22,7 @@ Expr* Statements::guarded(Expr* body, ast::Guard const& guard, Span span)
     return made;
 }
 
-Stmt* Statements::statement(ast::Stmt const& syntax)
+Stmt* Statements::statement(ast::Stmt const& syntax, Want want)
 {
     using Kind = ast::StmtKind;
     environment_.choices.clear();
@@ -39,7 +39,7 @@ Stmt* Statements::statement(ast::Stmt const& syntax)
     case Kind::assign:
         return assign(ast::as<ast::Assign>(syntax));
     case Kind::expression:
-        return expression_statement(ast::as<ast::ExprStmt>(syntax));
+        return expression_statement(ast::as<ast::ExprStmt>(syntax), want);
     case Kind::while_:
         return while_(ast::as<ast::While>(syntax));
     case Kind::for_:
@@ -49,13 +49,13 @@ Stmt* Statements::statement(ast::Stmt const& syntax)
     case Kind::declaration:
         return parts_.nested_declarations.nested_declaration(ast::as<ast::DeclStmt>(syntax));
     case Kind::using_:
-        return using_(ast::as<ast::Using>(syntax));
+        return using_(ast::as<ast::Using>(syntax), want);
     case Kind::with_chain:
-        return parts_.with_chains.with_chain(ast::as<ast::WithChain>(syntax));
+        return parts_.with_chains.with_chain(ast::as<ast::WithChain>(syntax), want);
     case Kind::with_block:
-        return parts_.contexts.block(ast::as<ast::WithBlock>(syntax));
+        return parts_.contexts.block(ast::as<ast::WithBlock>(syntax), want);
     case Kind::receive:
-        return parts_.receives.receive(ast::as<ast::Receive>(syntax));
+        return parts_.receives.receive(ast::as<ast::Receive>(syntax), want);
     case Kind::yield:
         environment_.unsupported(syntax.span, "`yield` elsewhere than at the end of `comptime`",
                                  "`return` the value, or send it through a channel");
@@ -140,26 +140,7 @@ Stmt* Statements::assign(ast::Assign const& syntax)
     return wrap(guarded(body, syntax.guard, syntax.span));
 }
 
-void Statements::warn_ignored(Expr* expression)
-{
-    TypeRef const type = resolve(expression->type);
-    if (type->kind != TypeKind::result || expression->kind == ExprKind::convert)
-        return;
-    if (expression->kind == ExprKind::call && !as<Call>(*expression).function->error_matters)
-        return;
-    Diagnostic problem{Code::W0008, expression->span, "the error of this call is ignored"};
-    if (environment_.options.strict)
-        problem.severity = diagnostics::Severity::error;
-    // `d.ask(.Open) catch …` of a `Reply[T ! E]`: what was asked may have failed as well.
-    bool const inner = expression->kind == ExprKind::catch_;
-    if (inner)
-        problem.message = "what this gives may be an error itself, which is ignored";
-    report(problem.suggest(inner ? "look at both: `match … { Ok(Ok(v)) => …, Ok(Err(e)) => …, "
-                                   "Err(e) => … }`"
-                                 : "handle it with `catch`, or pass it on with `?`"));
-}
-
-Stmt* Statements::expression_statement(ast::ExprStmt const& syntax)
+Stmt* Statements::expression_statement(ast::ExprStmt const& syntax, Want want)
 {
     // `requires e`, `ensures e`, `invariant e` read as command calls.
     if (auto const* call = ast::get_if<ast::Call>(syntax.value); call && call->command)
@@ -170,10 +151,9 @@ Stmt* Statements::expression_statement(ast::ExprStmt const& syntax)
             !find_local(name->name.text) && !body_.context.scope->find(name->name.text)) {
             return parts_.contracts.contract_statement(*call, name->name.text, syntax.span);
         }
-    Expr* value = parts_.expressions.value_or_effect(syntax.value, Want::nothing, nullptr);
+    Expr* value = as_statement(syntax.value, want, DroppedValue::Place::statement);
     bool const jump_guarded = syntax.guard.condition && value->kind == ExprKind::return_;
     bool const leaves = resolve(value->type)->kind == TypeKind::never;
-    warn_ignored(value);
     Stmt* made = wrap(guarded(value, syntax.guard, syntax.span));
     if (jump_guarded)
         parts_.contexts.learn(syntax.guard.condition, syntax.guard.unless);

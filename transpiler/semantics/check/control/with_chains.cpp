@@ -8,6 +8,9 @@ namespace janus::semantics {
 
 /// Shared by the steps of one chain: whether one failed, and its error if the chain names it.
 struct WithChains::WithState {
+    explicit WithState(Want want_) : want(want_) {}
+
+    Want want; // what happens to the last expression of the body
     Local* failed = nullptr;
     Local* failure = nullptr; // ?E; null: nobody asks for the error
     struct Written {
@@ -44,7 +47,7 @@ Expr* WithChains::with_failure(WithState& state, Local* error, Span span)
 Expr* WithChains::with_step(ast::WithChain const& syntax, std::size_t at, WithState& state)
 {
     if (at == syntax.steps.size()) {
-        Expr* body = parts_.statements.block(*syntax.body, Want::nothing, nullptr);
+        Expr* body = parts_.statements.block(*syntax.body, state.want, nullptr);
         state.body_leaves = resolve(body->type)->kind == TypeKind::never;
         return body;
     }
@@ -55,6 +58,8 @@ Expr* WithChains::with_step(ast::WithChain const& syntax, std::size_t at, WithSt
     TypeRef const type = resolve(made->value->type);
     bool const result = type->kind == TypeKind::result;
     bool const option = type->kind == TypeKind::option;
+    if (result && !syntax.otherwise)
+        environment_.dropped_values.push_back({made->value, DroppedValue::Place::with_step});
     TypeRef const inner = result || option ? type->arguments[0] : made->value->type;
     Pattern* wanted = step.pattern ? parts_.patterns.pattern(step.pattern, inner)
                                    : parts_.patterns.wildcard(span, inner);
@@ -108,11 +113,11 @@ void WithChains::give_failures_a_type(WithState& state, Span span)
                    state.failure->type);
 }
 
-Stmt* WithChains::with_chain(ast::WithChain const& syntax)
+Stmt* WithChains::with_chain(ast::WithChain const& syntax, Want want)
 {
     Span const span = syntax.span;
     body_.scopes.push();
-    WithState state;
+    WithState state{want};
     auto make = [&](TypeRef type) {
         Local* local = environment_.make_local("", span, type);
         local->mutable_ = local->assigned = true;
@@ -157,7 +162,7 @@ Stmt* WithChains::with_chain(ast::WithChain const& syntax)
                 parts_.patterns.bind(syntax.error, error, syntax.error.span, false)});
             handled->pattern = some;
         }
-        handled->then = parts_.statements.block(*syntax.otherwise, Want::nothing, nullptr);
+        handled->then = parts_.statements.block(*syntax.otherwise, want, nullptr);
         body_.scopes.pop();
         statements.push_back(wrap(handled));
         leaves = state.body_leaves && resolve(handled->then->type)->kind == TypeKind::never;

@@ -10,7 +10,7 @@ class WithChains : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    Stmt* with_chain(ast::WithChain const& syntax);
+    Stmt* with_chain(ast::WithChain const& syntax, Want want);
 
 private:
     struct WithState;

@@ -70,10 +70,7 @@ Expr* Expressions::value_or_effect(ast::Expr const* expression, Want want, TypeR
     case Kind::paren:
         return value_or_effect(ast::as<ast::Wrapped>(*expression).operand, want, expected);
     case Kind::catch_:
-        return parts_.errors.catch_(ast::as<ast::Catch>(*expression), want == Want::nothing
-                                                                          ? nullptr
-                                                                      : expected ? expected
-                                                                                 : any(span));
+        return parts_.errors.catch_(ast::as<ast::Catch>(*expression), want, expected);
     case Kind::cast:
         return parts_.operators.cast(ast::as<ast::Cast>(*expression));
     case Kind::nursery:

@@ -8,7 +8,7 @@
 
 namespace janus::semantics {
 
-Stmt* Receives::receive(ast::Receive const& syntax)
+Stmt* Receives::receive(ast::Receive const& syntax, Want want)
 {
     need_cluster(syntax.span, "`receive`");
     TypeRef const message = body_.actor ? body_.actor->message : nullptr;
@@ -27,8 +27,8 @@ Stmt* Receives::receive(ast::Receive const& syntax)
     let->value = intrinsic(Intrinsic::receive_message,
                            timeout ? std::vector<Expr*>{timeout} : std::vector<Expr*>{}, received,
                            syntax.span);
-    Expr* handled = timeout ? received_in_time(syntax, let->local, message)
-                            : received_message(syntax, let->local, message);
+    Expr* handled = timeout ? received_in_time(syntax, let->local, message, want)
+                            : received_message(syntax, let->local, message, want);
     body_.scopes.pop();
     auto* made = node<Block>(ExprKind::block, syntax.span, handled->type);
     made->statements = list(std::vector<Stmt*>{let, wrap(handled)});
@@ -45,7 +45,8 @@ bool leaves(MatchArm const& arm)
 } // namespace
 
 /// `after N`: what happens if nothing came.
-Expr* Receives::received_in_time(ast::Receive const& syntax, Local* option, TypeRef message)
+Expr* Receives::received_in_time(ast::Receive const& syntax, Local* option, TypeRef message,
+                                 Want want)
 {
     auto const arm = [&](Pattern* pattern, Expr* body) {
         MatchArm made;
@@ -60,8 +61,8 @@ Expr* Receives::received_in_time(ast::Receive const& syntax, Local* option, Type
     bound->local->mutable_ = true;
     body_.locals.push_back(bound->local);
     some->elements = list(std::vector<Pattern*>{bound});
-    Expr* handled = received_message(syntax, bound->local, message);
-    Expr* nothing = parts_.statements.block(*syntax.after->body, Want::nothing, nullptr);
+    Expr* handled = received_message(syntax, bound->local, message, want);
+    Expr* nothing = parts_.statements.block(*syntax.after->body, want, nullptr);
     auto* made = node<Match>(ExprKind::match, syntax.span, scalar(TypeKind::void_));
     made->value = local_ref(option, syntax.span);
     made->exhaustive = true;
@@ -89,13 +90,14 @@ bool takes_all(std::vector<MatchArm> const& arms, TypeRef protocol)
 
 } // namespace
 
-Expr* Receives::received_message(ast::Receive const& syntax, Local* message, TypeRef type)
+Expr* Receives::received_message(ast::Receive const& syntax, Local* message, TypeRef type,
+                                 Want want)
 {
     if (syntax.body) {
         if (syntax.name)
             body_.scopes.declare(message);
         Local* const outer = std::exchange(body_.message_local, message);
-        Expr* made = parts_.statements.block(*syntax.body, Want::nothing, nullptr);
+        Expr* made = parts_.statements.block(*syntax.body, want, nullptr);
         body_.message_local = outer;
         return made;
     }
@@ -104,7 +106,7 @@ Expr* Receives::received_message(ast::Receive const& syntax, Local* message, Typ
     made->exhaustive = true;
     std::vector<MatchArm> arms;
     for (ast::ReceiveArm const& arm : syntax.arms)
-        arms.push_back(received_arm(arm, type));
+        arms.push_back(received_arm(arm, type, want));
     if (takes_all(arms, type)) {
         made->arms = list(arms);
         if (std::all_of(arms.begin(), arms.end(), leaves))
@@ -155,7 +157,7 @@ void note_cases(Pattern const& pattern, std::unordered_set<Case const*>& cases)
 
 } // namespace
 
-MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, TypeRef type)
+MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, TypeRef type, Want want)
 {
     MatchArm made;
     made.span = syntax.span;
@@ -173,7 +175,7 @@ MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, TypeRef type)
     }
     if (syntax.guard)
         made.guard = parts_.operators.boolean(syntax.guard);
-    made.body = parts_.statements.block(*syntax.body, Want::nothing, nullptr);
+    made.body = parts_.statements.block(*syntax.body, want, nullptr);
     body_.acknowledgement = outer;
     body_.scopes.pop();
     if (own && own->used) {

@@ -9,12 +9,12 @@ class Receives : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    Stmt* receive(ast::Receive const& syntax);
+    Stmt* receive(ast::Receive const& syntax, Want want);
 
 private:
-    Expr* received_in_time(ast::Receive const& syntax, Local* option, TypeRef message);
-    Expr* received_message(ast::Receive const& syntax, Local* message, TypeRef type);
-    MatchArm received_arm(ast::ReceiveArm const& syntax, TypeRef type);
+    Expr* received_in_time(ast::Receive const& syntax, Local* option, TypeRef message, Want want);
+    Expr* received_message(ast::Receive const& syntax, Local* message, TypeRef type, Want want);
+    MatchArm received_arm(ast::ReceiveArm const& syntax, TypeRef type, Want want);
 };
 
 } // namespace janus::semantics

@@ -72,13 +72,13 @@ Let* Contexts::around(ast::Expr const* written)
     return held;
 }
 
-Stmt* Contexts::block(ast::WithBlock const& syntax)
+Stmt* Contexts::block(ast::WithBlock const& syntax, Want want)
 {
     need_service(Span{syntax.span.file, syntax.span.begin, syntax.span.begin + 4}, "contexts");
     Mark const before = mark();
     body_.scopes.push();
     Let* held = around(syntax.context);
-    Expr* inside = parts_.statements.block(*syntax.body, Want::nothing, nullptr);
+    Expr* inside = parts_.statements.block(*syntax.body, want, nullptr);
     body_.scopes.pop();
     forget(before);
     auto* made = node<Block>(ExprKind::block, syntax.span, inside->type);

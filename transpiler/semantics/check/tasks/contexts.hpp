@@ -27,7 +27,7 @@ public:
     /// A function's own context is what its calls get. Gives back what must run first.
     std::vector<Stmt*> enter(Function const& function);
     /// `with ctx do … end`.
-    Stmt* block(ast::WithBlock const& syntax);
+    Stmt* block(ast::WithBlock const& syntax, Want want);
     /// `f(x) with ctx`.
     Expr* tail(ast::WithContext const& syntax, Want want, TypeRef expected);
     /// `nursery with ctx`: the context, held by a local.

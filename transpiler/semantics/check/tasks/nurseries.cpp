@@ -76,7 +76,8 @@ Expr* Tasks::nursery(ast::Nursery const& expression, Want want)
         if (expression.error && expression.error.text != "_")
             made->error = declare(expression.error.text, expression.error.span,
                                   environment_.open_error(), false);
-        made->handler = parts_.statements.block(*expression.handler, Want::nothing, nullptr);
+        made->handler = parts_.statements.block(
+            *expression.handler, want == Want::outcome ? want : Want::nothing, nullptr);
         body_.scopes.pop();
     } else if (want == Want::value) {
         made->form = NurseryBlock::Form::value;

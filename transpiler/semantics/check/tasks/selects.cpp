@@ -58,8 +58,11 @@ void Channels::finish_select(Select& made, Want want, TypeRef expected, bool fal
     if (effect && want == Want::value) {
         want = Want::nothing;
         for (Expr** branch : branches)
-            if (resolve((*branch)->type)->kind != TypeKind::never)
+            if (resolve((*branch)->type)->kind != TypeKind::never) {
+                Expr* const value = as<Block>(**branch).value;
+                environment_.dropped_values.push_back({value ? value : *branch});
                 *branch = convert(Conversion::forget, *branch, scalar(TypeKind::void_));
+            }
     }
     parts_.branches.unify_branches(branches, want, made.type, expected);
     if (made.timeout || made.default_body)
