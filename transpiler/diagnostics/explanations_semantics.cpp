@@ -158,9 +158,8 @@ constexpr auto semantic_table = std::to_array<Explanation>({
     {Code::W0011, "The capability is spelled almost like a known one.", ""},
     {Code::W0012, "`-x ** y` is `(-x) ** y`. Parentheses say which is meant.", ""},
     {Code::W0013,
-     "A name that is no case takes every value, and the arms below it none. This one is never "
-     "used,\n"
-     "and is spelled almost like a case, or like a constant.",
+     "A name in a pattern that is neither a case nor a constant matches every value. This one is\n"
+     "never used, and it resembles a case, hides another value or starts with a capital letter.",
      "enum Light { red, green }\n"
      "func main() do\n"
      "    match Light.red do\n"

@@ -1,6 +1,8 @@
 #include "semantics/advice/misspelt_cases.hpp"
 
-#include "semantics/environment/name_search.hpp"
+#include <fmt/core.h>
+
+#include <optional>
 
 namespace janus::semantics {
 
@@ -22,26 +24,44 @@ bool is_misspelt_case(std::string_view name, TypeRef scrutinee)
     return begins_like_type(name) && !nearest_name(name, case_names(scrutinee)).empty();
 }
 
-void warn_of_misspelt_case(Environment& environment, ModuleScope const& scope,
-                           ast::MatchArm const& arm, Pattern const& pattern)
+/// Returns the declaration of a value that the variable hides and could be compared with.
+static std::optional<Span> hidden_value(PatternVariable const& variable)
 {
-    if (pattern.kind != PatternKind::binding || arm.guard)
+    Local const& local = *variable.local;
+    if (Local const* const hidden = variable.hidden) {
+        bool const is_comparable =
+            hidden->type == local.type && !hidden->mutable_ && !is_error_type(local.type);
+        return is_comparable ? std::optional(hidden->span) : std::nullopt;
+    }
+    Symbol const known = variable.scope->find(local.name);
+    return known.kind == SymbolKind::global ? std::optional(known.span) : std::nullopt;
+}
+
+void warn_of_mistaken_variable(Environment& environment, PatternVariable const& variable)
+{
+    Local const& local = *variable.local;
+    if (local.used || local.type->kind == TypeKind::error || variable.scope->has_lost(local.name))
         return;
-    auto const& binding = as<BindingPattern>(pattern);
-    if (binding.inner || !mentioned_in(*arm.body, binding.local->name).empty())
+    if (std::optional<Span> const hidden = hidden_value(variable)) {
+        // A `let (A, B) = …` of a module declares the names that it seems to hide.
+        if (*hidden != local.span)
+            environment.report(
+                Diagnostic{Code::W0013, local.span,
+                           fmt::format("`{}` is a new name for every value, not the one declared",
+                                       local.name)}
+                    .at(*hidden, "declared here")
+                    .suggest(
+                        fmt::format("compare in a guard: `value when value == {}`", local.name)));
         return;
-    std::string const name(binding.local->name);
-    if (Symbol const known = scope.find(name); known.kind == SymbolKind::global)
-        return environment.report(
-            Diagnostic{Code::W0013, pattern.span,
-                       "`" + name + "` is a new name for every value, not the one declared"}
-                .at(known.span, "declared here")
-                .suggest("compare in a guard: `value when value == " + name + "`"));
-    if (pattern.type->kind != TypeKind::variants)
-        return;
-    Diagnostic problem{Code::W0013, pattern.span,
-                       "`" + name + "` is no case, but a new name for every value"};
-    if (suggest_nearest(problem, name, case_names(pattern.type)))
+    }
+    Diagnostic problem{
+        Code::W0013, local.span,
+        fmt::format("`{}` is not a case or a constant, so it matches every value", local.name)};
+    bool const resembles_case = local.type->kind == TypeKind::variants &&
+                                suggest_nearest(problem, local.name, case_names(local.type));
+    if (!resembles_case)
+        problem.suggest("correct the name, or write `_` to match every value");
+    if (resembles_case || begins_like_type(local.name))
         environment.report(std::move(problem));
 }
 

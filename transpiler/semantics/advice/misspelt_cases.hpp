@@ -12,8 +12,15 @@ Names case_names(TypeRef type);
 /// Whether the name begins like a case and nearly is one of the type's.
 bool is_misspelt_case(std::string_view name, TypeRef scrutinee);
 
-/// W0013 for `gren => …` if nothing uses the name, and for `LIMIT => …` if that is a constant.
-void warn_of_misspelt_case(Environment& environment, ModuleScope const& scope,
-                           ast::MatchArm const& arm, Pattern const& pattern);
+/// A variable that a pattern binds, with the names that were visible there.
+struct PatternVariable {
+    Local const* local = nullptr;
+    Local const* hidden = nullptr; // an outer local of the same name, if there is one
+    ModuleScope const* scope = nullptr;
+};
+
+/// Reports W0013 if nothing uses the variable and its name suggests that a comparison was meant:
+/// it hides another value, resembles a case, or starts with a capital letter. Types must be final.
+void warn_of_mistaken_variable(Environment& environment, PatternVariable const& variable);
 
 } // namespace janus::semantics

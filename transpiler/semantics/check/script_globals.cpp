@@ -78,7 +78,7 @@ void check_script_global(Environment& environment, Global& global)
         return;
     }
     BodyChecker checker{environment, {syntax.scope, {}, nullptr}};
-    shared.pattern = checker.pattern(let->pattern, whole.type);
+    shared.pattern = checker.declaration(let->pattern, whole.type);
     checker.finish();
     BoundLocals bound;
     bound.visit(shared.pattern);

@@ -11,7 +11,7 @@ namespace {
 /// Looks through everything below a block, closures included.
 class UseSearch {
 public:
-    UseSearch(std::string_view name, bool any_use) : name_(name), any_use_(any_use) {}
+    explicit UseSearch(std::string_view name) : name_(name) {}
 
     void block(ast::Block const* block)
     {
@@ -38,7 +38,6 @@ private:
     void literal(ast::Expr const& expression);
 
     std::string_view name_;
-    bool any_use_; // else only what changes it
 };
 
 void UseSearch::statement(ast::Stmt const& statement)
@@ -175,10 +174,6 @@ void UseSearch::expression(ast::Expr const* node)
 {
     if (!node || !found.empty())
         return;
-    if (any_use_ && node->kind == ast::ExprKind::name && is_name(node)) {
-        found = node->span;
-        return;
-    }
     switch (node->kind) {
     case ast::ExprKind::member:
         return expression(ast::as<ast::Member>(*node).base);
@@ -220,14 +215,7 @@ void UseSearch::expression(ast::Expr const* node)
 
 Span assigned_in(ast::Block const& block, std::string_view name)
 {
-    UseSearch search{name, false};
-    search.block(&block);
-    return search.found;
-}
-
-Span mentioned_in(ast::Block const& block, std::string_view name)
-{
-    UseSearch search{name, true};
+    UseSearch search{name};
     search.block(&block);
     return search.found;
 }

@@ -11,7 +11,4 @@ namespace janus::semantics {
 /// Where the block assigns to the name or borrows it with `&mut`; an empty span if it does not.
 source::Span assigned_in(ast::Block const& block, std::string_view name);
 
-/// Where the block mentions the name at all.
-source::Span mentioned_in(ast::Block const& block, std::string_view name);
-
 } // namespace janus::semantics

@@ -34,6 +34,7 @@ struct Local {
     TypeRef type = nullptr;
     LocalKind kind = LocalKind::variable;
     bool mutable_ = false;
+    bool constant = false; // declared with `const`
     bool used = false;
     bool assigned = false;        // written after its initialisation
     bool shared_cell = false;     // a `var` captured by a closure: lives in a cell both sides share

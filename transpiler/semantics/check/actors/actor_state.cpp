@@ -65,7 +65,7 @@ void ActorState::state(ast::StateField const& syntax)
             environment_.report(Diagnostic{Code::S0008, name.span,
                                            "`" + std::string(name.text) + "` is declared twice"}
                                     .at(earlier->span, "first declared here"));
-    add_state(environment_, actor_, field);
+    add_state(environment_, actor_, field)->constant = let && let->constant;
 }
 
 /// `let (a, b) = pair`: a field for the whole, and one for each name.
@@ -76,7 +76,7 @@ void ActorState::state_parts(ast::Let const& syntax)
     TypeRef const written =
         syntax.type ? TypeReader{environment_, context}.read(syntax.type) : nullptr;
     Expr* value = written ? body.check_as(syntax.value, written) : body.check(syntax.value);
-    Pattern* pattern = body.pattern(syntax.pattern, written ? written : value->type);
+    Pattern* pattern = body.declaration(syntax.pattern, written ? written : value->type);
     body.finish();
     Field whole{environment_.keep("parts_" + std::to_string(actor_.state.size())),
                 syntax.pattern->span, written ? written : value->type, value, false};

@@ -59,6 +59,11 @@ Pattern* BodyChecker::pattern(ast::Pattern const* syntax, TypeRef type)
     return parts_.patterns.pattern(syntax, type);
 }
 
+Pattern* BodyChecker::declaration(ast::Pattern const* syntax, TypeRef type)
+{
+    return parts_.patterns.declaration(syntax, type);
+}
+
 std::vector<Expr*> BodyChecker::constructor_arguments(std::vector<Local*> const& parameters,
                                                       ast::List<ast::Argument> arguments,
                                                       std::string_view what, Span span,

@@ -44,6 +44,8 @@ public:
     Expr* check_as(ast::Expr const* expression, TypeRef expected);
     Expr* check_time(ast::Expr const* expression);
     Pattern* pattern(ast::Pattern const* syntax, TypeRef type);
+    /// Checks the pattern of a `let`, where a name hides a constant.
+    Pattern* declaration(ast::Pattern const* syntax, TypeRef type);
     std::vector<Expr*> constructor_arguments(std::vector<Local*> const& parameters,
                                              ast::List<ast::Argument> arguments,
                                              std::string_view what, Span span,

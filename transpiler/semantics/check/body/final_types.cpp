@@ -104,6 +104,8 @@ void FinalTypes::finish()
             inference_.unify(element, scalar(TypeKind::i64));
     for (Local* local : body_.locals)
         local->type = finish_type(local->type);
+    for (PatternVariable const& variable : std::exchange(body_.pattern_variables, {}))
+        warn_of_mistaken_variable(environment_, variable);
     for (Function* made : body_.closures)
         made->result = finish_type(made->result);
     for (Pattern* pattern : body_.patterns) {

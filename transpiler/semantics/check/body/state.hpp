@@ -2,6 +2,7 @@
 //! the place being checked, and every node made so far, whose types are final only at the end.
 #pragma once
 
+#include "semantics/advice/misspelt_cases.hpp"
 #include "semantics/check/body/frame.hpp"
 #include "semantics/check/body/null_tests.hpp"
 #include "semantics/declare/type_reader.hpp"
@@ -52,6 +53,7 @@ struct BodyState {
     std::vector<Expr*> nodes;
     std::vector<Pattern*> patterns;
     std::vector<Local*> locals;
+    std::vector<PatternVariable> pattern_variables;
     std::vector<Function*> closures;
     std::vector<NodeList<TypeRef>> type_lists;
     std::vector<PendingBounds> pending_bounds;

@@ -68,7 +68,7 @@ std::vector<Stmt*> Closures::closure_parameters(Function& function, ast::Closure
         if (!simple && parameter.pattern->kind != ast::PatternKind::wildcard) {
             auto* unpack = statement_node<Let>(StmtKind::let, parameter.pattern->span);
             unpack->value = local_ref(local, parameter.pattern->span);
-            unpack->pattern = parts_.patterns.pattern(parameter.pattern, type);
+            unpack->pattern = parts_.patterns.declaration(parameter.pattern, type);
             unpacked.push_back(unpack);
         }
     }

@@ -81,13 +81,14 @@ Stmt* Statements::let(ast::Let const& syntax)
         parts_.members.as_view(value);
         made->local =
             declare(name.text, name.span, declared ? declared : value->type, syntax.mutable_);
+        made->local->constant = syntax.constant;
         drop_if_unused(*made);
         parts_.contexts.note(*made->local, *value);
         if (may_be_size(syntax.value))
             environment_.local_constants.emplace(made->local, syntax.value);
         return made;
     }
-    made->pattern = parts_.patterns.pattern(syntax.pattern, type, syntax.mutable_);
+    made->pattern = parts_.patterns.declaration(syntax.pattern, type, syntax.mutable_);
     if (!parts_.patterns.irrefutable(*made->pattern) && !made_of_lists(*made->pattern))
         report(Diagnostic{Code::S5001, syntax.pattern->span, "this pattern may not match"}.suggest(
             "use `if let` or `match`"));

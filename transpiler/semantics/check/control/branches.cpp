@@ -1,6 +1,5 @@
 #include "semantics/check/control/branches.hpp"
 
-#include "semantics/advice/misspelt_cases.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/exhaustiveness/exhaustiveness.hpp"
 
@@ -124,7 +123,6 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
             expected || arms.empty() ? expected : parts_.literals.known_type(arms.front().body);
         arm.body = parts_.statements.block(*syntax.body, want, hint);
         body_.scopes.pop();
-        warn_of_misspelt_case(environment_, *body_.context.scope, syntax, *arm.pattern);
         arms.push_back(arm);
     }
     made->arms = list(arms);

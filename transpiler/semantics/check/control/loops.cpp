@@ -64,7 +64,7 @@ Stmt* Statements::for_(ast::For const& syntax)
     TypeRef const element = iterated(made->iterable, syntax.patterns.size());
     body_.scopes.push();
     if (syntax.patterns.size() == 1) {
-        made->pattern = parts_.patterns.pattern(syntax.patterns[0], element);
+        made->pattern = parts_.patterns.declaration(syntax.patterns[0], element);
     } else if (syntax.patterns.empty()) {
         made->pattern = parts_.patterns.wildcard(syntax.span, element);
     } else {
@@ -72,7 +72,7 @@ Stmt* Statements::for_(ast::For const& syntax)
         several.kind = ast::PatternKind::tuple;
         several.span = syntax.patterns[0]->span;
         several.elements = syntax.patterns;
-        made->pattern = parts_.patterns.pattern(&several, element);
+        made->pattern = parts_.patterns.declaration(&several, element);
     }
     if (!parts_.patterns.irrefutable(*made->pattern))
         report(Diagnostic{Code::S5001, made->pattern->span,

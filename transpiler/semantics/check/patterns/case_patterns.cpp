@@ -3,6 +3,7 @@
 #include "semantics/advice/misspelt_cases.hpp"
 #include "semantics/check/body/parts.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace janus::semantics {
@@ -80,6 +81,19 @@ static std::string_view wrapper_named(ast::PathPattern const& syntax)
     return {};
 }
 
+/// Whether the type has a case of this name, also inside an option, a result or several protocols.
+static bool has_case(Inference const& inference, TypeRef type, std::string_view name)
+{
+    type = inference.resolve(type);
+    if (type->kind == TypeKind::variants)
+        return std::ranges::count(type->variants->cases, name, &Case::name) != 0;
+    bool const wraps = type->kind == TypeKind::option || type->kind == TypeKind::result ||
+                       type->kind == TypeKind::one_of;
+    return wraps && std::ranges::any_of(type->arguments, [&](TypeRef part) {
+               return has_case(inference, part, name);
+           });
+}
+
 Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type,
                                     bool mutable_bindings)
 {
@@ -92,6 +106,9 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
     if (!wrapper.empty() && (bare || !inner || !parts_.cases.find_case(inner, last.text)) &&
         (scrutinee->kind == TypeKind::option || scrutinee->kind == TypeKind::result))
         return wrapper_pattern(syntax, type, wrapper, mutable_bindings);
+    bool const is_case = bare && has_case(inference_, scrutinee, last.text);
+    if (Pattern* made = is_case ? nullptr : parts_.patterns.constant(syntax, type))
+        return made;
     if (scrutinee->kind == TypeKind::variants)
         if (Case const* case_ = parts_.cases.find_case(scrutinee, last.text)) {
             if (syntax.path.size() > 1 &&
@@ -104,18 +121,16 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
             return made;
     if (scrutinee->kind == TypeKind::open_error && names_case(syntax))
         return error_pattern(syntax, type, mutable_bindings);
-    bool const misspelt = bare && is_misspelt_case(last.text, scrutinee) &&
-                          !(inner && parts_.cases.find_case(inner, last.text));
+    bool const misspelt = bare && !is_case && is_misspelt_case(last.text, scrutinee);
     // A case of what an option holds: `Red` against ?Color.
-    if (scrutinee->kind == TypeKind::option && !misspelt &&
-        (payload || !bare || syntax.leading_dot)) {
+    if (scrutinee->kind == TypeKind::option && !misspelt && (payload || !bare || is_case)) {
         auto* made = pattern_node<ManyPattern>(PatternKind::some, syntax.span, type);
         made->elements = list(
             std::vector<Pattern*>{path_pattern(syntax, scrutinee->arguments[0], mutable_bindings)});
         return made;
     }
-    if (bare && !payload && !misspelt)
-        return parts_.patterns.bind(last, type, syntax.span, mutable_bindings);
+    if (bare && !payload && !misspelt && !is_case)
+        return parts_.patterns.variable(syntax, type, mutable_bindings);
     if (scrutinee->kind == TypeKind::error) {
         for (ast::Pattern const* element : syntax.elements)
             parts_.patterns.pattern(element, scrutinee, mutable_bindings);

@@ -17,6 +17,13 @@ public:
     Pattern* misfit(Span span, std::string text);
     Pattern* bind(ast::Name name, TypeRef type, Span span, bool mutable_);
     Pattern* pattern(ast::Pattern const* syntax, TypeRef type, bool mutable_bindings = false);
+    /// Checks the pattern of a `let`, a `for` or a parameter, where a name hides a constant.
+    Pattern* declaration(ast::Pattern const* syntax, TypeRef type, bool mutable_bindings = false);
+    /// Returns a pattern that compares with the constant that the path names, or null if the path
+    /// is not a constant.
+    Pattern* constant(ast::PathPattern const& syntax, TypeRef type);
+    /// Binds a name that is neither a case nor a constant.
+    Pattern* variable(ast::PathPattern const& syntax, TypeRef type, bool mutable_binding);
     bool irrefutable(Pattern const& pattern) const;
 
 private:
@@ -28,9 +35,14 @@ private:
     Pattern* many_pattern(ast::ManyPattern const& syntax, TypeRef type, bool mutable_bindings);
     Pattern* list_pattern(ast::ManyPattern const& syntax, TypeRef type, bool mutable_bindings);
     Pattern* bits_pattern(ast::BitsPattern const& syntax, TypeRef type, bool mutable_bindings);
+    Local* outer_local(std::string_view name) const;
+    bool is_constant(std::string_view name) const;
+    ast::Expr* constant_expression(ast::Path path);
+    Pattern* compared_with(Expr* constant, TypeRef type);
 
     Alternatives* alternatives_ = nullptr;
     bool reading_pattern_ = false;
+    bool declares_ = false;     // the pattern being read belongs to a declaration
     std::vector<Local*> bound_; // by the pattern being read
 };
 
