@@ -299,6 +299,7 @@ std::optional<cpp::Expr> Body::simple_branching(Expr& expression, Use use)
     if (expression.kind == ExprKind::catch_) {
         auto& made = as<Catch>(expression);
         if (is_void(expression.type) || made.handler->type != expression.type ||
+            made.operand->type->arguments[0] != expression.type ||
             effect_of(*made.handler) > Effect::reads || !is_simple(*made.handler))
             return std::nullopt;
         auto parts =

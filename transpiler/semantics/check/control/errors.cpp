@@ -62,7 +62,16 @@ Expr* Errors::unwrap(ast::Wrapped const& expression)
                         type->arguments[0], expression.span);
 }
 
-Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef)
+/// Returns `?T` for `T`. An option, or a type that is not known, stays as it is.
+TypeRef Errors::optional(TypeRef type)
+{
+    bool const stays = resolve(type)->kind == TypeKind::option ||
+                       resolve(type)->kind == TypeKind::error ||
+                       inference_.is_variable(type, VariableKind::any);
+    return stays ? type : environment_.option(type);
+}
+
+Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef expected)
 {
     Expr* operand = parts_.channels.check_fallible(expression.operand);
     TypeRef const type = resolve(operand->type);
@@ -88,16 +97,21 @@ Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef)
                             : parts_.statements.as_statement(expression.value, effect,
                                                              DroppedValue::Place::fallback);
     } else {
+        bool const wants_option = parts_.intrinsics.expected_inside(expected, TypeKind::option);
+        TypeRef const hint = wants_option ? optional(value) : value;
         made->handler = expression.body
-                            ? parts_.statements.block(*expression.body, Want::value, value)
-                            : check(expression.value, value);
+                            ? parts_.statements.block(*expression.body, Want::value, hint)
+                            : check(expression.value, hint);
+        // `catch null` turns the result into an option.
+        if (resolve(made->handler->type)->kind == TypeKind::option)
+            made->type = optional(value);
     }
     body_.scopes.pop();
     // As a statement the value is dropped anyway; the handler needs none.
     if (want != Want::value && resolve(made->handler->type)->kind == TypeKind::void_)
         return made;
     if (!void_value)
-        made->handler = coerce(made->handler, value);
+        made->handler = coerce(made->handler, made->type);
     return made;
 }
 

@@ -19,6 +19,9 @@ public:
     /// Checks the rest behind `?.` with the value inside: `x?.f`, `x?.f(…)`, `x?.[i]`.
     Expr* inside_option(ast::Expr const& base, Span span, std::function<Expr*(Expr*)> const& rest);
     Expr* option_member(ast::Member const& expression);
+
+private:
+    TypeRef optional(TypeRef type);
 };
 
 } // namespace janus::semantics

@@ -110,14 +110,14 @@ Expr* Operators::coalesce(ast::Binary const& expression, TypeRef expected)
     TypeRef const inner = type->arguments[0];
     bool const widens_later = expected && is_numeric(resolve(inner)); // `u32_option ?? 0` for a u64
     Expr* otherwise = check(expression.right, expected && !widens_later ? expected : inner);
-    // `a ?? b` where b is an option too stays an option.
+    // `a ?? b` is an option if b is one.
     bool const nested = resolve(otherwise->type)->kind == TypeKind::option &&
-                        resolve(inner)->kind != TypeKind::option && type->kind == TypeKind::option;
+                        resolve(inner)->kind != TypeKind::option;
     auto* made = node<Coalesce>(ExprKind::coalesce, expression.span, inner);
     made->operand = operand;
     if (nested) {
-        made->type = type;
-        made->otherwise = coerce(otherwise, type);
+        made->type = environment_.option(inner);
+        made->otherwise = coerce(otherwise, made->type);
         return made;
     }
     made->otherwise = coerce(otherwise, inner);
