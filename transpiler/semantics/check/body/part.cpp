@@ -32,6 +32,28 @@ Local* BodyPart::declare(std::string_view name, Span span, TypeRef type, bool mu
     return local;
 }
 
+Local* BodyPart::hidden_local(Span span, TypeRef type)
+{
+    body_.locals.push_back(environment_.make_local("", span, type));
+    return body_.locals.back();
+}
+
+Expr* BodyPart::evaluated_once(Expr* value, std::vector<Stmt*>& statements)
+{
+    Local const* const local =
+        value->kind == ExprKind::local ? as<LocalRef>(*value).local : nullptr;
+    bool const is_fixed =
+        local && !local->mutable_ && !local->self &&
+        (is_numeric(resolve(local->type)) || resolve(local->type)->kind == TypeKind::function);
+    if (is_fixed || value->kind == ExprKind::integer || value->kind == ExprKind::string)
+        return value;
+    auto* held = statement_node<Let>(StmtKind::let, value->span);
+    held->local = hidden_local(value->span, value->type);
+    held->value = value;
+    statements.push_back(held);
+    return local_ref(held->local, value->span);
+}
+
 Expr* BodyPart::error_node(Span span)
 {
     return node<Expr>(ExprKind::unit, span, environment_.error_type());

@@ -69,6 +69,11 @@ protected:
     Stmt* wrap(Expr* expression);
 
     Local* declare(std::string_view name, Span span, TypeRef type, bool mutable_);
+    /// Makes a local that has no name in the source.
+    Local* hidden_local(Span span, TypeRef type);
+    /// Returns an expression that keeps the present value of `value`. Unless the value cannot
+    /// change, it appends a `let` for it to `statements`.
+    Expr* evaluated_once(Expr* value, std::vector<Stmt*>& statements);
     Local* find_local(std::string_view name);
 
     TypeRef scalar(TypeKind kind) const { return environment_.scalar(kind); }

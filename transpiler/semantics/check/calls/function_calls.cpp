@@ -52,7 +52,7 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
 /// A function that waits may stand for a plain one here: the callee is then made once more for it.
 Expr* FunctionCalls::function_argument(ast::Expr const* written, TypeRef type)
 {
-    Expr* value = check(written, type);
+    Expr* value = parts_.coercions.widen_function(check(written, type), type);
     TypeRef const given = resolve(value->type);
     if (given->kind != TypeKind::function || !given->flag)
         return coerce(value, type);

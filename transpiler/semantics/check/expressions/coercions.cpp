@@ -70,6 +70,8 @@ Expr* Coercions::coerce_handle(Expr* expression, TypeRef from, TypeRef to)
                     return convert(Conversion::narrow_ref, expression, to);
     }
     if (from->kind == TypeKind::function && to->kind == TypeKind::function) {
+        expression = widen_function(expression, to);
+        from = resolve(expression->type);
         std::vector<TypeRef> parts{from->arguments.begin(), from->arguments.end()};
         TypeRef const wanted = resolve(to->arguments.back());
         // One that cannot fail serves where one may.

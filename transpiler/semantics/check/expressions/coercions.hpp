@@ -25,6 +25,9 @@ public:
     /// Null if the expression cannot stand where `expected` is wanted.
     Expr* try_coerce(Expr* expression, TypeRef expected);
     Expr* coerce(Expr* expression, TypeRef expected);
+    /// Adapts a function to the error type that `expected` declares, if it fails with fewer errors
+    /// or returns nothing. Returns any other expression unchanged.
+    Expr* widen_function(Expr* function, TypeRef expected);
     /// The one type all branches can become. Null if there is no branch with a value.
     TypeRef common_type(std::vector<Expr*> const& branches);
     Expr* mismatch(Expr* expression, TypeRef expected);
@@ -35,6 +38,7 @@ public:
 
 private:
     Expr* coerce_handle(Expr* expression, TypeRef from, TypeRef to);
+    Expr* with_result(Expr* function, TypeRef result);
 };
 
 } // namespace janus::semantics
