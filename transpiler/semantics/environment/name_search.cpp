@@ -27,6 +27,16 @@ private:
         auto const* name = ast::get_if<ast::NameExpr>(ast::without_parentheses(expression));
         return name && name->name.text == name_;
     }
+    void target(ast::Expr const* place)
+    {
+        place = ast::without_parentheses(place);
+        if (is_name(place))
+            found = place->span;
+        if (place->kind != ast::ExprKind::tuple)
+            return expression(place);
+        for (ast::Expr const* element : ast::as<ast::Many>(*place).elements)
+            target(element);
+    }
     void arguments(ast::List<ast::Argument> list)
     {
         for (ast::Argument const& argument : list)
@@ -50,9 +60,7 @@ void UseSearch::statement(ast::Stmt const& statement)
         return expression(ast::as<ast::Var>(statement).value);
     case ast::StmtKind::assign: {
         auto const& node = ast::as<ast::Assign>(statement);
-        if (is_name(node.target))
-            found = node.target->span;
-        expression(node.target);
+        target(node.target);
         return expression(node.value);
     }
     case ast::StmtKind::expression:

@@ -98,31 +98,50 @@ bool Statements::compound(ast::Assign const& syntax, Assign& made)
     return true;
 }
 
-Stmt* Statements::assign(ast::Assign const& syntax)
+bool Statements::is_discard(ast::Expr const* target)
 {
-    auto const* name = ast::get_if<ast::NameExpr>(syntax.target);
-    if (name && name->name.text == "_")
-        return wrap(guarded(check(syntax.value), syntax.guard, syntax.span));
-    Local* local = name ? find_local(name->name.text) : nullptr;
-    bool const known = !name || local || body_.context.scope->find(name->name.text);
-    Expr* target =
-        local   ? local_ref(local, syntax.target->span)
-        : known ? check(syntax.target)
-                : parts_.lookup.undefined(name->name, syntax.compound ? Role::value : Role::target);
-    auto* made = statement_node<Assign>(StmtKind::assign, syntax.span);
-    made->target = target;
-    if (!parts_.places.check_assignable(target, syntax.target->span)) {
-        parts_.coercions.give_up(check(syntax.value, target->type)->type);
-        return nullptr;
-    }
+    auto const* name = ast::get_if<ast::NameExpr>(target);
+    return name && name->name.text == "_";
+}
+
+Expr* Statements::assignment_target(ast::Expr const* syntax, Role role)
+{
+    auto const* name = ast::get_if<ast::NameExpr>(syntax);
+    if (Local* local = name ? find_local(name->name.text) : nullptr)
+        return local_ref(local, syntax->span);
+    bool const known = !name || body_.context.scope->find(name->name.text);
+    return known ? check(syntax) : parts_.lookup.undefined(name->name, role);
+}
+
+/// Reports a target that cannot be assigned to.
+bool Statements::is_writable(Expr* target)
+{
+    if (!parts_.places.check_assignable(target, target->span))
+        return false;
     if (target->kind == ExprKind::index) {
         TypeRef const base = resolve(as<Index>(*target).base->type);
         if (base->kind == TypeKind::structure && (base->structure == environment_.builtins.string ||
                                                   base->structure == environment_.builtins.bytes)) {
-            report(Diagnostic{Code::P0014, syntax.target->span,
-                              show(base) + " cannot be changed in place"});
-            return nullptr;
+            report(
+                Diagnostic{Code::P0014, target->span, show(base) + " cannot be changed in place"});
+            return false;
         }
+    }
+    return true;
+}
+
+Stmt* Statements::assign(ast::Assign const& syntax)
+{
+    if (is_discard(syntax.target))
+        return wrap(guarded(check(syntax.value), syntax.guard, syntax.span));
+    if (syntax.target->kind == ast::ExprKind::tuple && !syntax.compound)
+        return assign_tuple(syntax);
+    Expr* target = assignment_target(syntax.target, syntax.compound ? Role::value : Role::target);
+    auto* made = statement_node<Assign>(StmtKind::assign, syntax.span);
+    made->target = target;
+    if (!is_writable(target)) {
+        parts_.coercions.give_up(check(syntax.value, target->type)->type);
+        return nullptr;
     }
     made->compound = syntax.compound;
     if (!syntax.compound) {

@@ -24,6 +24,9 @@ private:
     Expr* guarded(Expr* body, ast::Guard const& guard, Span span);
     Stmt* statement(ast::Stmt const& syntax, Want want);
     Stmt* assign(ast::Assign const& syntax);
+    static bool is_discard(ast::Expr const* target);
+    Expr* assignment_target(ast::Expr const* syntax, Role role);
+    bool is_writable(Expr* target);
     bool compound(ast::Assign const& syntax, Assign& made);
     Expr* pass_on_failure(Expr* value);
     Stmt* expression_statement(ast::ExprStmt const& syntax, Want want);
@@ -35,6 +38,16 @@ private:
     Stmt* for_(ast::For const& syntax);
     Stmt* defer(ast::Defer const& syntax);
     Stmt* using_(ast::Using const& syntax, Want want);
+
+    // See tuple_assignment.cpp.
+    struct Target;
+    Stmt* assign_tuple(ast::Assign const& syntax);
+    Target tuple_target(ast::Expr const* syntax, std::vector<Stmt*>& statements);
+    void fix_indexes(Expr& place, std::vector<Stmt*>& statements);
+    void take_values(Target const& target, ast::Expr const* syntax, std::vector<Stmt*>& statements,
+                     std::vector<Stmt*>& assignments);
+    void assign_parts(Target const& target, Expr* value, std::vector<Stmt*>& assignments);
+    Expr* reread(Expr const& value);
 };
 
 } // namespace janus::semantics
