@@ -85,8 +85,11 @@ cpp::Expr Body::unary(Expr& expression)
 cpp::Expr Body::compute(BinaryOp op, cpp::Expr left, cpp::Expr right, TypeRef type)
 {
     Spelling const& spelling = spelling_of(op);
+    // The functions know the place of their caller, which a panic reports.
+    bool const scales_time =
+        type->kind == TypeKind::structure && (op == BinaryOp::multiply || op == BinaryOp::divide);
     bool const function =
-        spelling.symbol.empty() || (is_integer(type) && !spelling.function.empty());
+        spelling.symbol.empty() || scales_time || (is_integer(type) && !spelling.function.empty());
     if (function) {
         std::string const space =
             module_.wrap && is_integer(type) ? "janus::wrapping::" : "janus::";

@@ -87,7 +87,7 @@ Effect of_intrinsic(IntrinsicCall& call)
 Effect of_binary(Binary& binary)
 {
     bool const checked = binary.op >= BinaryOp::shift_left && binary.op <= BinaryOp::power &&
-                         is_integer(binary.left->type);
+                         !is_float(binary.left->type);
     return std::max(checked ? Effect::panics : Effect::none, of_children(binary));
 }
 

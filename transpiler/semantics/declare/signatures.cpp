@@ -106,6 +106,7 @@ Function* SignatureResolver::method(ast::Function const& syntax, ModuleScope& sc
         made->suspends = find_annotation(syntax.annotations, "waits") != nullptr;
         made->mutates_self = find_annotation(syntax.annotations, "changes") != nullptr;
         made->property = find_annotation(syntax.annotations, "property") != nullptr;
+        made->error_matters = find_annotation(syntax.annotations, "optional") == nullptr;
     } else if (syntax.body) {
         declarations_.functions.push_back({made, &syntax, &scope});
     }
@@ -383,8 +384,9 @@ void SignatureResolver::impl(Declared<Impl, ast::Impl> const& declared)
                 return;
             made.trait = trait->trait;
             made.as_trait = trait;
-            bool const says_more =
-                !declared.syntax->methods.empty() || made.trait == environment_.builtins.numeric;
+            bool const says_more = !declared.syntax->methods.empty() ||
+                                   made.trait == environment_.builtins.numeric ||
+                                   made.trait == environment_.builtins.summable;
             if (is_built_in(*made.trait) && says_more &&
                 !check_built_in_impl(environment_, made, declared.scope->module,
                                      declared.syntax->type->span))

@@ -75,8 +75,11 @@ bool check_built_in_impl(Environment& environment, Impl const& impl, Module cons
 {
     std::string const trait(impl.trait->name);
     std::string const type = to_string(impl.type);
-    if (impl.trait == environment.builtins.numeric) {
-        environment.report(Diagnostic{Code::S0008, span, "only numbers are `Numeric`"}.suggest(
+    if (impl.trait == environment.builtins.numeric || impl.trait == environment.builtins.summable) {
+        char const* const rule = impl.trait == environment.builtins.numeric
+                                     ? "only numbers are `Numeric`"
+                                     : "only numbers and durations are `Summable`";
+        environment.report(Diagnostic{Code::S0008, span, rule}.suggest(
             "declare a trait of your own with what it must be able to do"));
         return false;
     }

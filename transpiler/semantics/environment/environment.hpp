@@ -69,6 +69,7 @@ struct Builtins {
     Trait* ord = nullptr;
     Trait* hash = nullptr;
     Trait* numeric = nullptr;
+    Trait* summable = nullptr; // numbers and `Duration`
     Trait* display = nullptr;
     Trait* show = nullptr;
     Trait* clone = nullptr;

@@ -208,6 +208,9 @@ bool satisfies(Environment& environment, TypeRef type, Trait const* trait)
         return hashable(environment, type, seen);
     if (trait == known.numeric)
         return is_numeric(type) || (type->kind == TypeKind::parameter && has_bound(type, trait));
+    if (trait == known.summable)
+        return type->structure == known.duration || satisfies(environment, type, known.numeric) ||
+               (type->kind == TypeKind::parameter && has_bound(type, trait));
     if (trait == known.display || trait == known.show || trait == known.clone)
         return type->kind != TypeKind::function && type->kind != TypeKind::extern_type &&
                type->kind != TypeKind::dyn;

@@ -41,6 +41,7 @@ void declare_prelude(Environment& environment, Declarations& declarations)
     declare_part(environment, declarations, "prelude functions", prelude_functions());
     declare_part(environment, declarations, "prelude actors", prelude_actors());
     declare_part(environment, declarations, "prelude numbers", prelude_numbers());
+    declare_part(environment, declarations, "prelude durations", prelude_durations());
     declare_part(environment, declarations, "prelude C style", prelude_c_style());
     declare_part(environment, declarations, "prelude C style handles", prelude_c_style_handles());
     declare_part(environment, declarations, "prelude files", prelude_files());
@@ -91,6 +92,7 @@ void find_builtins(Environment& environment)
     builtins.ord = trait("Ord");
     builtins.hash = trait("Hash");
     builtins.numeric = trait("Numeric");
+    builtins.summable = trait("Summable");
     builtins.display = trait("Display");
     builtins.show = trait("Show");
     builtins.clone = trait("Clone");

@@ -13,6 +13,7 @@ std::string_view prelude_values();
 std::string_view prelude_c_style();
 std::string_view prelude_c_style_handles();
 std::string_view prelude_numbers();
+std::string_view prelude_durations();
 std::string_view prelude_files();
 std::string_view prelude_encodings();
 std::string_view prelude_net();

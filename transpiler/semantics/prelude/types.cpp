@@ -9,6 +9,7 @@ trait Eq { @derived func eq(self, other: Self) -> bool }
 trait Ord: Eq { func compare(self, other: Self) -> i64 }
 trait Hash: Eq { @derived func hash(self) -> i64 }
 trait Numeric: Ord {}
+trait Summable {}
 trait Display { @derived func to_string(self) -> String }
 trait Show { @derived func to_string(self) -> String }
 trait Clone {}

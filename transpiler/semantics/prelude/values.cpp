@@ -135,7 +135,7 @@ struct List[T] {
     @waitable func all(self, f: fn(T) -> bool) -> bool
     @waitable func find(self, f: fn(T) -> bool) -> ?T
     @waitable func each(self, f: fn(T) -> void)
-    func sum(self) -> T where T: Numeric
+    func sum(self) -> T where T: Summable
     func min(self) -> ?T where T: Ord
     func max(self) -> ?T where T: Ord
     func join(self, separator: String) -> String
@@ -183,7 +183,7 @@ struct Iter[T] {
     @waitable func find(self, f: fn(T) -> bool) -> ?T
     @waitable func any(self, f: fn(T) -> bool) -> bool
     @waitable func all(self, f: fn(T) -> bool) -> bool
-    func sum(self) -> T where T: Numeric
+    func sum(self) -> T where T: Summable
     func count(self) -> i64
     func to_list(self) -> [T]
     @cpp("to_list") func collect(self) -> [T]

@@ -45,6 +45,14 @@ constexpr T add(T a, std::type_identity_t<T> b, detail::Place where = detail::Pl
     }
 }
 
+/// Adds two values of a class that checks its own arithmetic, so that `sum` works for `Duration`.
+template <class T>
+constexpr auto add(T a, T b, detail::Place where = detail::Place::current())
+    -> decltype(a.plus(b, where))
+{
+    return a.plus(b, where);
+}
+
 template <Number T>
 constexpr T subtract(T a, std::type_identity_t<T> b, detail::Place where = detail::Place::current())
 {

@@ -26,6 +26,14 @@ public:
     constexpr std::int64_t millis() const { return nanoseconds_ / 1'000'000; }
     constexpr std::int64_t seconds() const { return nanoseconds_ / 1'000'000'000; }
 
+    /// Returns the sum, or panics with P002 at `where`.
+    constexpr Duration plus(Duration other, detail::Place where) const
+    {
+        return from_nanoseconds(add(nanoseconds_, other.nanoseconds_, where));
+    }
+
+    constexpr Duration& operator+=(Duration other) { return *this = *this + other; }
+
     friend constexpr bool operator==(Duration, Duration) = default;
     friend constexpr std::strong_ordering operator<=>(Duration, Duration) = default;
     friend constexpr Duration operator+(Duration a, Duration b)
@@ -74,6 +82,67 @@ constexpr Duration hours(std::int64_t count)
 {
     return seconds(multiply(count, 3'600));
 }
+/// Returns `count` times 24 hours.
+constexpr Duration days(std::int64_t count)
+{
+    return seconds(multiply(count, 86'400));
+}
+
+/// Scales a duration. The result is truncated to whole nanoseconds; P002 if it does not fit.
+template <Number T>
+constexpr Duration multiply(Duration time, T factor, detail::Place where = detail::Place::current())
+{
+    if constexpr (std::floating_point<T>) {
+        return nanoseconds(
+            convert<std::int64_t>(static_cast<double>(time.nanoseconds()) * factor, where));
+    } else {
+        return nanoseconds(multiply(time.nanoseconds(), factor, where));
+    }
+}
+/// Scales a duration, with the factor first.
+template <Number T>
+constexpr Duration multiply(T factor, Duration time, detail::Place where = detail::Place::current())
+{
+    return multiply(time, factor, where);
+}
+
+/// Divides a duration. The result is truncated to whole nanoseconds; P003 if `divisor` is zero.
+template <Number T>
+constexpr Duration divide(Duration time, T divisor, detail::Place where = detail::Place::current())
+{
+    if constexpr (std::floating_point<T>) {
+        if (divisor == 0) [[unlikely]] {
+            detail::panic_zero_division(where);
+        }
+        return nanoseconds(
+            convert<std::int64_t>(static_cast<double>(time.nanoseconds()) / divisor, where));
+    } else {
+        return nanoseconds(divide(time.nanoseconds(), divisor, where));
+    }
+}
+/// Returns how many whole times `unit` fits into `time`; P003 if `unit` is zero.
+constexpr std::int64_t divide(Duration time, Duration unit,
+                              detail::Place where = detail::Place::current())
+{
+    return divide(time.nanoseconds(), unit.nanoseconds(), where);
+}
+/// Returns what `divide(time, unit)` leaves over, with the sign of `time`.
+constexpr Duration remainder(Duration time, Duration unit,
+                             detail::Place where = detail::Place::current())
+{
+    return nanoseconds(remainder(time.nanoseconds(), unit.nanoseconds(), where));
+}
+
+/// Returns the duration with the opposite sign; P002 for the most negative one.
+constexpr Duration negate(Duration time, detail::Place where = detail::Place::current())
+{
+    return nanoseconds(negate(time.nanoseconds(), where));
+}
+/// Returns the duration without its sign; P002 for the most negative one.
+constexpr Duration abs(Duration time, detail::Place where = detail::Place::current())
+{
+    return time.nanoseconds() < 0 ? negate(time, where) : time;
+}
 
 class Timestamp {
 public:
@@ -87,6 +156,8 @@ public:
 
     constexpr std::int64_t millis() const { return milliseconds_; }
     constexpr std::int64_t seconds() const { return milliseconds_ / 1'000; }
+
+    constexpr Timestamp& operator+=(Duration time) { return *this = *this + time; }
 
     friend constexpr bool operator==(Timestamp, Timestamp) = default;
     friend constexpr std::strong_ordering operator<=>(Timestamp, Timestamp) = default;
@@ -110,5 +181,11 @@ public:
 private:
     std::int64_t milliseconds_ = 0;
 };
+
+/// Returns the point in time that is `time` after `start`.
+constexpr Timestamp add(Duration time, Timestamp start)
+{
+    return start + time;
+}
 
 } // namespace janus

@@ -157,30 +157,4 @@ Expr* Operators::without_end(Expr* left, Expr* right, Span span)
     return made;
 }
 
-/// Time stamps and durations; null if these two do not go together.
-Expr* Operators::time_arithmetic(BinaryOp op, Expr* left, Expr* right, Span span)
-{
-    TypeRef const stamp = environment_.types.structure(environment_.builtins.timestamp);
-    TypeRef const span_type = environment_.types.structure(environment_.builtins.duration);
-    TypeRef const first = resolve(left->type);
-    bool const factor = op == BinaryOp::multiply && first == span_type;
-    if (factor)
-        right = parts_.coercions.try_coerce(right, scalar(TypeKind::i64));
-    TypeRef const second = right ? resolve(right->type) : nullptr;
-    bool const sum = op == BinaryOp::add || op == BinaryOp::subtract;
-    TypeRef result = nullptr;
-    if (first == stamp && second == stamp && op == BinaryOp::subtract)
-        result = span_type;
-    else if ((sum && (first == stamp || first == span_type) && second == span_type) ||
-             (factor && second))
-        result = first;
-    if (!result)
-        return nullptr;
-    auto* made = node<Binary>(ExprKind::binary, span, result);
-    made->op = op;
-    made->left = left;
-    made->right = right;
-    return made;
-}
-
 } // namespace janus::semantics

@@ -37,6 +37,9 @@ private:
     Expr* shift(BinaryOp op, Expr* left, Expr* right, Span span);
     bool accumulates(Expr const& expression) const;
     Expr* time_arithmetic(BinaryOp op, Expr* left, Expr* right, Span span);
+    Expr* time_function(std::string_view name, std::vector<Expr*> operands, Span span);
+    Expr* as_factor(Expr* value);
+    bool is_duration(Expr const* value) const;
 };
 
 } // namespace janus::semantics

@@ -7,6 +7,15 @@
 
 namespace janus::semantics {
 
+static void negate_literal(Integer& literal)
+{
+    literal.low = ~literal.low + 1;
+    literal.high = ~literal.high + (literal.low == 0 ? 1 : 0);
+    // 2^127 has the bits of the least `i128`.
+    if (literal.low == 0 && literal.high == std::uint64_t{1} << 63)
+        literal.huge = !literal.huge;
+}
+
 Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
 {
     if (expression.op == ast::UnaryOp::not_) {
@@ -35,13 +44,8 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
         return operand;
     bool const negate = expression.op == ast::UnaryOp::minus;
     if (negate && operand->kind == ExprKind::integer && !is_float(type)) {
-        auto& literal = as<Integer>(*operand);
-        literal.low = ~literal.low + 1;
-        literal.high = ~literal.high + (literal.low == 0 ? 1 : 0);
-        // 2^127 has the bits of the least `i128`.
-        if (literal.low == 0 && literal.high == std::uint64_t{1} << 63)
-            literal.huge = !literal.huge;
-        literal.span = expression.span;
+        negate_literal(as<Integer>(*operand));
+        operand->span = expression.span;
         return operand;
     }
     if (negate && operand->kind == ExprKind::floating) {
@@ -49,6 +53,8 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
         operand->span = expression.span;
         return operand;
     }
+    if (negate && is_duration(operand))
+        return time_function("duration.negate", {operand}, expression.span);
     if (!negate && is_flags(type)) {
         auto* inverted = node<Unary>(ExprKind::unary, expression.span, operand->type);
         inverted->op = UnaryOp::bit_not;
