@@ -154,8 +154,10 @@ bool ordered(Environment const& environment, TypeRef type)
                            [&](TypeRef part) { return ordered(environment, part); });
     if (implements_itself(environment, type, environment.builtins.ord))
         return true;
-    if (type->kind == TypeKind::unique)
+    if (type->kind == TypeKind::unique || type->kind == TypeKind::option)
         return ordered(environment, type->arguments[0]);
+    if (type->kind == TypeKind::variants)
+        return type->variants->payload_free && !is_flags(type);
     if (type->kind == TypeKind::structure) {
         Builtins const& known = environment.builtins;
         return type->structure == known.string || type->structure == known.bytes ||

@@ -112,10 +112,7 @@ Expr* LibraryCalls::minimum_of(Intrinsic which, Expr* left, Expr* right, Span sp
         return error_node(span);
     if (Expr* made = parts_.operators.without_end(left, right, span))
         return made;
-    TypeRef const type = resolve(left->type);
-    if (!parts_.operators.make_equal(left, right) ||
-        (type->kind != TypeKind::variable &&
-         !satisfies(environment_, inference_.shown(type), environment_.builtins.ord)))
+    if (!parts_.operators.make_ordered(left, right))
         return parts_.operators.bad_operands(BinaryOp::less, left, right, span);
     return intrinsic(which, {left, right}, left->type, span);
 }

@@ -55,12 +55,8 @@ Expr* Operators::shift(BinaryOp op, Expr* left, Expr* right, Span span)
 Expr* Operators::comparison(BinaryOp op, Expr* left, Expr* right, Span span, Span)
 {
     Expr* const written[] = {left, right};
-    if (!make_equal(left, right))
-        return bad_operands(op, left, right, span);
     bool const order = op != BinaryOp::equal && op != BinaryOp::not_equal;
-    TypeRef const type = resolve(left->type);
-    if (order && type->kind != TypeKind::variable &&
-        !satisfies(environment_, inference_.shown(type), environment_.builtins.ord))
+    if (!(order ? make_ordered(left, right) : make_equal(left, right)))
         return bad_operands(op, written[0], written[1], span);
     // Against `null` only the option itself is looked at, not what it holds.
     bool const against_null = left->kind == ExprKind::none || right->kind == ExprKind::none;
@@ -71,6 +67,19 @@ Expr* Operators::comparison(BinaryOp op, Expr* left, Expr* right, Span span, Spa
     made->left = left;
     made->right = right;
     return made;
+}
+
+bool Operators::make_ordered(Expr*& left, Expr*& right)
+{
+    // `ages.get(name) < 18` is refused, because it would be true for a missing name.
+    if ((resolve(left->type)->kind == TypeKind::option) !=
+        (resolve(right->type)->kind == TypeKind::option))
+        return false;
+    if (!make_equal(left, right))
+        return false;
+    TypeRef const type = resolve(left->type);
+    return type->kind == TypeKind::variable ||
+           satisfies(environment_, inference_.shown(type), environment_.builtins.ord);
 }
 
 /// Errors of unlike sets of which one may be any error: that of `!T`, or what an `ask` failed with.

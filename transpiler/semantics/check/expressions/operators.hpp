@@ -20,6 +20,8 @@ public:
     Expr* comparison(BinaryOp op, Expr* left, Expr* right, Span span, Span op_span);
     /// Brings both operands to one type: literals adapt, the narrower widens.
     bool make_equal(Expr*& left, Expr*& right);
+    /// Does the same for `<`, `min` and `max`. Returns false unless that type has an order.
+    bool make_ordered(Expr*& left, Expr*& right);
     /// A number that a `var` accumulates must not take the width of what is added to it first: `var
     /// sum = 0` stays open, and the narrow operand widens to whatever it becomes. An `i32` is not
     /// narrow: programs that compute in it mean it.
