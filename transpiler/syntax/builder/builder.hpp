@@ -141,6 +141,7 @@ private:
     ast::Stmt* defer_statement(NodeView node);
     ast::Stmt* while_statement(NodeView node);
     ast::Stmt* for_statement(NodeView node);
+    ast::Block* filtered(ast::Block* body, NodeView filter);
     ast::Stmt* using_statement(NodeView node);
     ast::Stmt* with_chain(NodeView node);
     ast::Stmt* with_block(NodeView node);

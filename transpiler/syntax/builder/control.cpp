@@ -59,6 +59,8 @@ ast::Stmt* Builder::for_statement(NodeView node)
             }
             break;
         }
+        case K::guard:
+            break;
         case K::error_head:
             result->iterable = error_expression(span(child));
             break;
@@ -68,7 +70,28 @@ ast::Stmt* Builder::for_statement(NodeView node)
         }
     }
     result->patterns = list(patterns);
+    if (NodeView const filter = node.find(K::guard)) {
+        result->body = filtered(result->body, filter);
+    }
     return result;
+}
+
+// `for x in xs when c do … end` means `for x in xs do if c do … end end`.
+ast::Block* Builder::filtered(ast::Block* body, NodeView filter)
+{
+    ast::Guard const written = guard(filter);
+    auto* const test =
+        finish(arena_.make<ast::If>(), ast::ExprKind::if_, join(span(filter), body->span));
+    test->condition.value = written.condition;
+    test->then = body;
+    if (written.unless) {
+        auto* const negated =
+            finish(arena_.make<ast::Unary>(), ast::ExprKind::unary, written.condition->span);
+        negated->op = ast::UnaryOp::not_;
+        negated->operand = written.condition;
+        test->condition.value = negated;
+    }
+    return block_of(test);
 }
 
 ast::Stmt* Builder::using_statement(NodeView node)

@@ -112,9 +112,12 @@ struct while_statement
               seq<tok<T::word_loop>, opener_line, at<tok<T::keyword_do, T::brace_open>>, block>>> {
 };
 struct for_patterns : seq<comma_list<single_pattern>, tok<T::keyword_in>> {};
+struct for_filter : node<K::guard, tok<T::keyword_when, T::keyword_unless>, need_head_expression> {
+};
 struct for_statement : node<K::for_statement, label, tok<T::keyword_for>,
                             loop_head<sor<seq<for_patterns, need_head_expression>, head_expression,
-                                          need<expect_pattern, single_pattern>>>,
+                                          need<expect_pattern, single_pattern>>,
+                                      opt<for_filter>>,
                             loop_block> {};
 struct using_statement
     : node<K::using_statement, tok<T::keyword_using>, opt<tok<T::word_shared>, at<name_token>>,
