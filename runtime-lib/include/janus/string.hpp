@@ -12,6 +12,7 @@
 #include <source_location>
 #include <string>
 #include <string_view>
+#include <tuple>
 
 #include <janus/values/forward.hpp>
 #include <janus/values/index.hpp>
@@ -100,6 +101,17 @@ public:
     String pad_end(std::int64_t width, std::string_view fill) const;
     String concat(std::string_view tail) const { return *this + tail; }
     List<String> split(std::string_view separator) const;
+    /// Splits like `split`, but into at most `count` parts, of which the last holds the rest.
+    /// Panics with P001 if `count` is negative.
+    List<String> splitn(Index count, std::string_view separator) const;
+    /// Returns the text before and after the first occurrence of `separator`.
+    Option<std::tuple<String, String>> split_once(std::string_view separator) const;
+    /// Returns the text before and after the last occurrence of `separator`.
+    Option<std::tuple<String, String>> rsplit_once(std::string_view separator) const;
+    /// Returns the rest of the text if it starts with `prefix`.
+    Option<String> strip_prefix(std::string_view prefix) const;
+    /// Returns the rest of the text if it ends with `suffix`.
+    Option<String> strip_suffix(std::string_view suffix) const;
     List<String> lines() const;
     List<String> words() const;
     List<char32_t> chars() const;

@@ -20,11 +20,6 @@ locale_t plain_locale()
     return made;
 }
 
-std::int64_t thousandths_of(Timestamp time)
-{
-    return (time.millis() % 1'000 + 1'000) % 1'000;
-}
-
 // The fields of a date as they were written. Any of them may still be out of range.
 struct DateFields {
     int year = 0;
@@ -175,7 +170,7 @@ Option<Timestamp> parse_http_date(DateScanner text)
 
 String date_format(Timestamp time, String const& pattern)
 {
-    std::time_t const seconds = time.millis() / 1'000 - (time.millis() % 1'000 < 0 ? 1 : 0);
+    std::time_t const seconds = time.seconds();
     std::tm parts{};
     ::gmtime_r(&seconds, &parts);
     std::string text(pattern.view().size() * 16 + 1, '\0');
@@ -186,7 +181,7 @@ String date_format(Timestamp time, String const& pattern)
 
 String date_to_iso(Timestamp time)
 {
-    return date_format(time, fmt::format("%4Y-%m-%dT%H:%M:%S.{:03}Z", thousandths_of(time)));
+    return date_format(time, fmt::format("%4Y-%m-%dT%H:%M:%S.{:03}Z", time.millisecond()));
 }
 
 String date_to_http(Timestamp time)

@@ -11,6 +11,8 @@
 #include <janus/values/parse_error.hpp>
 #include <janus/values/text.hpp>
 
+#include "values/utf8.hpp"
+
 namespace janus {
 
 namespace {
@@ -92,6 +94,15 @@ std::string padding(String const& text, std::int64_t width, std::string_view fil
         detail::write_char(made, letters[i % letters.len()]);
     }
     return made;
+}
+
+// Returns the text before and after the `size` bytes at `at`, unless nothing was found.
+Option<std::tuple<String, String>> around(std::string_view text, std::size_t at, std::size_t size)
+{
+    if (at == std::string_view::npos) {
+        return none;
+    }
+    return std::tuple<String, String>(text.substr(0, at), text.substr(at + size));
 }
 
 } // namespace
@@ -197,25 +208,53 @@ String String::repeat(std::int64_t count) const
     return made;
 }
 
-// An empty separator splits into bytes' characters, as `chars` would.
 List<String> String::split(std::string_view separator) const
 {
-    List<String> parts;
-    if (separator.empty()) {
-        for (char32_t const character : chars()) {
-            std::string one;
-            detail::write_char(one, character);
-            parts.push(String(one));
-        }
-        return parts;
+    return splitn(max_of<std::int64_t>, separator);
+}
+
+// An empty separator splits into characters, as `chars` would.
+List<String> String::splitn(Index count, std::string_view separator) const
+{
+    if (count.value < 0) {
+        detail::panic_count(count.value, count.where);
     }
+    List<String> parts;
     std::string_view rest = view();
-    for (std::size_t at = rest.find(separator); at != rest.npos; at = rest.find(separator)) {
-        parts.push(String(rest.substr(0, at)));
+    while (parts.len() < count.value - 1 && !rest.empty()) {
+        std::size_t const at =
+            separator.empty() ? detail::decode_utf8(rest).size : rest.find(separator);
+        if (at == rest.npos) {
+            break;
+        }
+        std::string_view const part = rest.substr(0, at);
+        parts.push(separator.empty() ? String(detail::as_utf8(part)) : String(part));
         rest.remove_prefix(at + separator.size());
     }
-    parts.push(String(rest));
+    if (count.value > 0 && !(separator.empty() && rest.empty())) {
+        parts.push(String(rest));
+    }
     return parts;
+}
+
+Option<std::tuple<String, String>> String::split_once(std::string_view separator) const
+{
+    return around(view(), view().find(separator), separator.size());
+}
+
+Option<std::tuple<String, String>> String::rsplit_once(std::string_view separator) const
+{
+    return around(view(), view().rfind(separator), separator.size());
+}
+
+Option<String> String::strip_prefix(std::string_view prefix) const
+{
+    return starts_with(prefix) ? some(String(view().substr(prefix.size()))) : none;
+}
+
+Option<String> String::strip_suffix(std::string_view suffix) const
+{
+    return ends_with(suffix) ? some(String(view().substr(0, view().size() - suffix.size()))) : none;
 }
 
 List<String> String::lines() const

@@ -8,6 +8,7 @@
 #include <cstdint>
 
 #include <janus/values/checked.hpp>
+#include <janus/values/forward.hpp>
 
 namespace janus {
 
@@ -154,8 +155,35 @@ public:
         return made;
     }
 
+    /// Returns the time `count` seconds after the start of 1970. Panics with P002 on overflow.
+    static constexpr Timestamp from_seconds(std::int64_t count,
+                                            detail::Place where = detail::Place::current())
+    {
+        return from_milliseconds(multiply(count, 1'000, where));
+    }
+    /// Returns the time of a date in UTC, or nothing if there is no such date or time of day. The
+    /// year must lie between -32767 and 32767.
+    static Option<Timestamp> from_date(std::int64_t year, std::int64_t month, std::int64_t day,
+                                       std::int64_t hour, std::int64_t minute, std::int64_t second);
+
     constexpr std::int64_t millis() const { return milliseconds_; }
-    constexpr std::int64_t seconds() const { return milliseconds_ / 1'000; }
+    /// Returns the whole seconds since 1970, rounded down also before 1970.
+    constexpr std::int64_t seconds() const
+    {
+        return milliseconds_ / 1'000 - (milliseconds_ % 1'000 < 0 ? 1 : 0);
+    }
+
+    // The parts of the date in UTC, by the proleptic Gregorian calendar, which has a year 0. Months
+    // and days count from 1, and weekdays from 1 for Monday to 7 for Sunday (ISO 8601).
+    std::int64_t year() const;
+    std::int64_t month() const;
+    std::int64_t day() const;
+    std::int64_t weekday() const;
+    std::int64_t day_of_year() const;
+    std::int64_t hour() const;
+    std::int64_t minute() const;
+    std::int64_t second() const;
+    constexpr std::int64_t millisecond() const { return (milliseconds_ % 1'000 + 1'000) % 1'000; }
 
     constexpr Timestamp& operator+=(Duration time) { return *this = *this + time; }
 

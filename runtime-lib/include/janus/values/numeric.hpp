@@ -1,0 +1,146 @@
+#pragma once
+// Integer arithmetic that does not panic on overflow, with the meaning that Rust gives
+// `checked_add` and `saturating_add`, and other functions on numbers. wrapping.hpp has the wrapping
+// forms. Any thread may use them.
+
+#include <cstdint>
+#include <source_location>
+#include <type_traits>
+
+#include <janus/option.hpp>
+#include <janus/values/checked.hpp>
+#include <janus/values/text.hpp>
+
+/// Each function returns nothing where the operator would panic.
+namespace janus::checked {
+
+template <Integer T> constexpr Option<T> add(T a, std::type_identity_t<T> b)
+{
+    T result{};
+    return __builtin_add_overflow(a, b, &result) ? Option<T>() : Option<T>(result);
+}
+
+template <Integer T> constexpr Option<T> subtract(T a, std::type_identity_t<T> b)
+{
+    T result{};
+    return __builtin_sub_overflow(a, b, &result) ? Option<T>() : Option<T>(result);
+}
+
+template <Integer T> constexpr Option<T> multiply(T a, std::type_identity_t<T> b)
+{
+    T result{};
+    return __builtin_mul_overflow(a, b, &result) ? Option<T>() : Option<T>(result);
+}
+
+template <Integer T> constexpr Option<T> negate(T a)
+{
+    return checked::subtract(T{}, a);
+}
+
+template <Integer T> constexpr Option<T> abs(T a)
+{
+    return a < 0 ? checked::negate(a) : Option<T>(a);
+}
+
+template <Integer T> constexpr Option<T> divide(T a, std::type_identity_t<T> b)
+{
+    if (detail::is_signed<T> && b == static_cast<T>(-1)) {
+        return checked::negate(a);
+    }
+    return b == 0 ? Option<T>() : Option<T>(janus::divide(a, b));
+}
+
+template <Integer T> constexpr Option<T> remainder(T a, std::type_identity_t<T> b)
+{
+    return b == 0 ? Option<T>() : Option<T>(janus::remainder(a, b));
+}
+
+template <Integer T> constexpr Option<T> power(T base, std::int64_t exponent)
+{
+    if (exponent < 0) {
+        return none;
+    }
+    bool overflows = false;
+    auto const times = [&overflows](T a, T b) {
+        T product{};
+        overflows = __builtin_mul_overflow(a, b, &product) || overflows;
+        return product;
+    };
+    T const result = detail::power_by_squaring(base, exponent, times, {});
+    return overflows ? Option<T>() : Option<T>(result);
+}
+
+} // namespace janus::checked
+
+/// Each function returns the value of the type that is nearest to the exact result.
+namespace janus::saturating {
+
+template <Integer T> constexpr T add(T a, std::type_identity_t<T> b)
+{
+    return checked::add(a, b).unwrap_or(b < 0 ? min_of<T> : max_of<T>);
+}
+
+template <Integer T> constexpr T subtract(T a, std::type_identity_t<T> b)
+{
+    return checked::subtract(a, b).unwrap_or(b < 0 ? max_of<T> : min_of<T>);
+}
+
+template <Integer T> constexpr T multiply(T a, std::type_identity_t<T> b)
+{
+    return checked::multiply(a, b).unwrap_or((a < 0) != (b < 0) ? min_of<T> : max_of<T>);
+}
+
+/// Panics with P003 if `b` is 0.
+template <Integer T>
+constexpr T divide(T a, std::type_identity_t<T> b, detail::Place where = detail::Place::current())
+{
+    if (b == 0) [[unlikely]] {
+        detail::panic_zero_division(where);
+    }
+    return checked::divide(a, b).unwrap_or(max_of<T>);
+}
+
+/// Panics with P002 if the exponent is negative.
+template <Integer T>
+constexpr T power(T base, std::int64_t exponent, detail::Place where = detail::Place::current())
+{
+    if (exponent < 0) [[unlikely]] {
+        detail::panic_overflow("**", where);
+    }
+    bool const is_negative = base < 0 && exponent % 2 == 1;
+    return checked::power(base, exponent).unwrap_or(is_negative ? min_of<T> : max_of<T>);
+}
+
+} // namespace janus::saturating
+
+namespace janus::numeric {
+
+/// Returns the value between `low` and `high` that is nearest to `value`. NaN stays NaN. Panics
+/// with P004 if `low` is greater than `high`, or if one of them is NaN.
+template <class T>
+T clamp(T value, std::type_identity_t<T> low, std::type_identity_t<T> high,
+        std::source_location where = std::source_location::current())
+{
+    if (!(low <= high)) [[unlikely]] {
+        panic("P004", concat("`clamp` needs low <= high, not ", low, " and ", high), where);
+    }
+    return value < low ? low : high < value ? high : value;
+}
+
+constexpr bool is_nan(double x)
+{
+    return __builtin_isnan(x);
+}
+
+constexpr bool is_infinite(double x)
+{
+    return __builtin_isinf(x);
+}
+
+/// Returns whether `x` is neither infinite nor NaN.
+constexpr bool is_finite(double x)
+{
+    return __builtin_isfinite(x);
+}
+
+} // namespace janus::numeric
