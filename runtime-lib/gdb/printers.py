@@ -89,6 +89,24 @@ def janus_deque(content):
             last = element + size
 
 
+def janus_tree(tree):
+    """The elements of a std::multiset in order. Each one lies behind the links of its node."""
+    element = tree.type.strip_typedefs().template_argument(0)
+    header = tree["_M_t"]["_M_impl"]["_M_header"]
+    offset = max(header.type.sizeof, element.alignof)
+    node, above = header["_M_parent"], []
+    while node or above:
+        if node:
+            if len(above) > 128:  # deeper than a balanced tree can be
+                raise gdb.MemoryError("no such tree")
+            above.append(node)
+            node = node["_M_left"]
+        else:
+            node = above.pop()
+            yield gdb.Value(int(node) + offset).cast(element.pointer()).dereference()
+            node = node["_M_right"]
+
+
 # -- the values of Janus
 
 
@@ -154,8 +172,14 @@ def janus_entries(value):
             yield entry
 
 
-def janus_map(value):
-    flat = (part for entry in janus_entries(value) for part in janus_tuple(entry))
+def janus_ordered_entries(value):
+    """The entries of a SortedMap or a PriorityQueue, in order."""
+    table = janus_shared(value["table_"])
+    return (node["entry"] for node in janus_tree(table["nodes_"])) if table is not None else ()
+
+
+def janus_map(entries):
+    flat = (part for entry in entries for part in janus_tuple(entry))
     return janus_parts(flat, hint="map", empty="{}")
 
 
@@ -275,7 +299,9 @@ janus_printers = {
     "janus::Bytes": janus_bytes,
     "janus::List": janus_list,
     "janus::Slice": janus_slice,
-    "janus::HashMap": janus_map,
+    "janus::HashMap": lambda value: janus_map(janus_entries(value)),
+    "janus::SortedMap": lambda value: janus_map(janus_ordered_entries(value)),
+    "janus::PriorityQueue": lambda value: janus_parts(janus_ordered_entries(value)),
     "janus::Set": janus_set,
     "janus::Deque": janus_double_ended,
     "janus::Option": janus_option,

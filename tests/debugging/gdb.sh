@@ -48,6 +48,8 @@ actor Shop(stock: ActorRef[StockMsg]) implements ShopMsg do
     var sizes: HashMap[String, Size] := {}
     var names: Set[String] := Set.new()
     var prices: Deque[i64] := Deque.new()
+    var ranks: SortedMap[i64, String] := {}
+    var dearest: PriorityQueue[i64] := PriorityQueue.from([7])
     var last: Item? := null
     var none_yet: i64? := null
     var news: Channel[i64] := Channel[i64].new(4)
@@ -58,6 +60,8 @@ actor Shop(stock: ActorRef[StockMsg]) implements ShopMsg do
             sizes[item.name] = size
             names.insert(item.name)
             prices.push_back(item.price)
+            ranks[item.price] = item.name
+            dearest.push(item.price)
             news.try_send(item.price)
             last = item
         end
@@ -132,6 +136,7 @@ expect_lines 'stock = Stock <2>' 'shop = Shop <3>' \
     'items = {{name = "lamp", price = 12}, {name = "cup", price = 3}}' \
     'sizes = {["lamp"] = shop::Size::Large, ["cup"] = shop::Size::Small}' \
     'names = {"lamp", "cup"}, prices = {12, 3}' \
+    'ranks = {[3] = "cup", [12] = "lamp"}, dearest = {12, 7, 3}' \
     'last = {name = "cup", price = 3}, none_yet = null, news = Channel = {12, 3}' \
     'return names.len()' 'Value returned is $2 = 2' \
     'println(customer, " wants ", count)' 'println(items[count].name)' '= 2' \

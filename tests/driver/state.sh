@@ -17,6 +17,8 @@ grain Pen(area: String, number: i64) implements PenMsg do
     var keeper: ?String := null
     var gates: Gate := Gate.In | Gate.Roof
     var visit: Visit := Visit.On { day: 3 }
+    var born: SortedMap[i64, String] := { 2024: "Mo", 2019: "Al" }
+    var tasks: PriorityQueue[u8] := PriorityQueue.from([1, 3])
     receive do
         | Fill => fed["Mo"] = [-1, 2]
         | Show => println(star.name, " ", fed, " ", keeper, " ", visit)
@@ -41,7 +43,9 @@ expect_output 'star: {"name":"Mo","weight":0.5,"diet":"Meat"}
 fed: {"Mo":[-1,2]}
 keeper: null
 gates: 5
-visit: {"On":{"day":3}}'
+visit: {"On":{"day":3}}
+born: [[2019,"Al"],[2024,"Mo"]]
+tasks: [3,1]'
 
 # What `get` prints, `set` takes.
 cp output shown

@@ -134,6 +134,7 @@ program: values seams observe scheduler message actor store grain transport sim 
 # Where a public header belongs that lies in no folder of its layer, as those below `detail` do.
 public_headers='
 values: box bytes deque error hash_map list option process result set string values version
+values: priority_queue sorted_map
 codec: codec
 json: json json_decode
 encoding: encoding
@@ -141,7 +142,7 @@ seams: seams
 observe: log
 message: actor_ref mailbox reply task tracing
 actor: registry spawn
-task: cancel_token channel context nursery select waiting
+task: cancel_token channel context nursery select
 store: store
 grain: grain
 supervision: os_process supervisor

@@ -40,19 +40,22 @@ constexpr std::array headers{
     Header{"net.hpp", " Net* net_* "},
     Header{"nursery.hpp", " Nursery* SpawnedTask open_nursery spawn_sharing_task spawn_task "},
     Header{"os_process.hpp", " OsOutput OsProcess os_process "},
+    Header{"priority_queue.hpp", " PriorityQueue "},
     Header{"program.hpp", " NotSimulable first_value run_program "},
     Header{"registry.hpp", " DelayedMessage cancel demonitor link monitor register_name send_after "
                            "trap_exits unlink unregister_name whereis "},
     Header{"select.hpp", " Selecting "},
+    Header{"sorted_map.hpp", " SortedMap "},
     Header{"supervisor.hpp", " AutoShutdown Backoff ChildSpec ChildStatus Intensity Restart "
                              "Shutdown Strategy Supervisor SupervisorRef child pool start "},
     Header{"testing.hpp", " RegisteredTests comparison_failed run_tests test_case "},
+    Header{"values/characters.hpp", " characters "},
     Header{"values/fused.hpp", " fused "},
     Header{"values/header_lines.hpp", " HeaderLines "},
     Header{"values/hoisted.hpp", " Hoisted versioned "},
     Header{"values/indexed.hpp", " backwards enumerated zipped "},
+    Header{"values/numeric.hpp", " checked numeric saturating "},
     Header{"values/type_spelling.hpp", " generic_name "},
-    Header{"waiting.hpp", " waiting "},
 };
 
 bool has(Header const& header, std::string_view name)

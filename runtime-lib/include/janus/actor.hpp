@@ -22,10 +22,13 @@
 #include <janus/json_decode.hpp>
 #include <janus/nursery.hpp>
 #include <janus/os_process.hpp>
+#include <janus/priority_queue.hpp>
 #include <janus/program.hpp>
 #include <janus/registry.hpp>
 #include <janus/select.hpp>
+#include <janus/sorted_map.hpp>
 #include <janus/supervisor.hpp>
 #include <janus/system.hpp>
+#include <janus/values/characters.hpp>
+#include <janus/values/numeric.hpp>
 #include <janus/values/type_spelling.hpp>
-#include <janus/waiting.hpp>

@@ -16,7 +16,7 @@
 
 namespace janus {
 
-class Bytes {
+class Bytes : public Sequence<Bytes, std::uint8_t> {
 public:
     Bytes() = default;
     explicit Bytes(std::string_view bytes);

@@ -17,10 +17,8 @@
 
 namespace janus {
 
-template <class T> class Deque {
+template <class T> class Deque : public Sequence<Deque<T>, T> {
 public:
-    using value_type = T;
-
     Deque() = default;
     Deque(std::initializer_list<T> elements)
     {
@@ -85,22 +83,23 @@ public:
     Option<T> back() const { return get(len() - 1); }
     Option<T> peek() const { return back(); }
     void clear() { elements_ = {}; }
-    bool contains(T const& wanted) const { return std::find(begin(), end(), wanted) != end(); }
-
-    List<T> to_list() const
+    /// Removes the elements for which `keep` is false, under the same rules as `List::retain`.
+    template <class F>
+    auto retain(F keep, std::source_location where = std::source_location::current())
     {
-        List<T> made;
-        made.reserve(len());
-        for (T const& element : *this) {
-            made.push(element);
-        }
-        return made;
-    }
-    template <class F> void each(F&& function) const
-    {
-        for (T const& element : Deque(*this)) {
-            function(element);
-        }
+        return detail::then(this->map(std::move(keep)), [this, where](List<bool> const& kept) {
+            detail::require_length(len(), kept.len(), "retain", where);
+            if (!kept.contains(false)) {
+                return;
+            }
+            Deque rest;
+            for (std::int64_t i = 0; i < len(); ++i) {
+                if (kept[i]) {
+                    rest.push_back(at(i));
+                }
+            }
+            *this = std::move(rest);
+        });
     }
 
     friend bool operator==(Deque const& a, Deque const& b)

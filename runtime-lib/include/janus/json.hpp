@@ -218,7 +218,7 @@ template <class T> void write_json(std::string& out, T const& value)
         value.is_ok() ? write_json(out, *value) : write_json(out, value.error());
     } else if constexpr (std::is_same_v<T, Duration> || std::is_same_v<T, Timestamp>) {
         write_number(out, value.millis());
-    } else if constexpr (ListShape<T> || DequeShape<T> || ArrayShape<T> || SetShape<T>) {
+    } else if constexpr (ListLike<T> || ArrayShape<T> || SetShape<T>) {
         write_json_elements(out, value);
     } else if constexpr (MapShape<T>) {
         write_json_map(out, value);

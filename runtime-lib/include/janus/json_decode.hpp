@@ -106,7 +106,8 @@ template <class T> void read_json_enum(T& into, JsonPlace const& from)
     from.is_not(names);
 }
 
-template <class K, class V> void read_json_entries(HashMap<K, V>& into, JsonPlace const& from)
+template <template <class, class> class Map, class K, class V>
+void read_json_entries(Map<K, V>& into, JsonPlace const& from)
 {
     into.clear();
     for (auto const& [key, value] : from.expect(from.value.as_object(), "an object")) {
@@ -126,13 +127,7 @@ void read_json_content(Holder<E>& into, JsonPlace const& from)
     } else {
         into.clear();
         for (std::int64_t count = from.length(), i = 0; i < count; ++i) {
-            if constexpr (SetShape<T>) {
-                into.add(read_json_as<E>(from.at(i)));
-            } else if constexpr (DequeShape<T>) {
-                into.push_back(read_json_as<E>(from.at(i)));
-            } else {
-                into.push(read_json_as<E>(from.at(i)));
-            }
+            add_element(into, read_json_as<E>(from.at(i)));
         }
     }
 }
@@ -156,8 +151,7 @@ template <class T> void read_json_into([[maybe_unused]] T& into, JsonPlace const
         into = milliseconds(static_cast<std::int64_t>(from.integer(5, true)));
     } else if constexpr (std::is_same_v<T, Timestamp>) {
         into = Timestamp::from_milliseconds(read_json_as<std::int64_t>(from));
-    } else if constexpr (OptionShape<T> || BoxShape<T> || ListShape<T> || DequeShape<T> ||
-                         SetShape<T>) {
+    } else if constexpr (OptionShape<T> || BoxShape<T> || ListLike<T> || SetShape<T>) {
         read_json_content(into, from);
     } else if constexpr (UniqueShape<T>) {
         into = T(read_json_as<std::remove_cvref_t<decltype(into.value())>>(from));

@@ -17,9 +17,16 @@
 #include <janus/values/checked.hpp>
 #include <janus/values/forward.hpp>
 #include <janus/values/index.hpp>
+#include <janus/values/sequence.hpp>
 #include <janus/values/shared_array.hpp>
 #include <janus/values/stable_sort.hpp>
 #include <janus/values/unit.hpp>
+
+// g++ warns of a coroutine in a header whose frame holds a lambda, although nothing is wrong.
+#pragma GCC diagnostic push
+#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wsubobject-linkage"
+#endif
 
 namespace janus {
 
@@ -40,12 +47,19 @@ template <Number T> int significant_bits(T value)
     }
 }
 
+// Panics with P001 if a collection has another length than when `method` began to work on it.
+inline void require_length(std::int64_t now, std::int64_t before, char const* method,
+                           std::source_location where)
+{
+    if (now != before) [[unlikely]] {
+        panic_length_changed(method, where);
+    }
+}
+
 } // namespace detail
 
-template <class T> class List {
+template <class T> class List : public Sequence<List<T>, T> {
 public:
-    using value_type = T;
-
     List() = default;
     List(std::initializer_list<T> elements)
     {
@@ -152,6 +166,7 @@ public:
         }
     }
     List copy() const { return *this; }
+    List to_list() const { return *this; }
     // The elements [first, end); `xs[a..<b]`.
     List slice(std::int64_t first, std::int64_t end,
                std::source_location where = std::source_location::current()) const
@@ -165,19 +180,27 @@ public:
         return made;
     }
     List slice(Index first) const { return slice(first.value, len(), first.where); }
-    List take(std::int64_t count) const { return slice(0, clamp(count)); }
-    List skip(std::int64_t count) const { return slice(clamp(count), len()); }
-    // The first element, and after it always the one `count` further on. Below 1 it panics.
-    List step_by(Index count) const
+    /// Returns consecutive parts of `size` elements; the last part may be shorter. Panics with P001
+    /// if `size` is less than 1.
+    List<List> chunks(Index size) const
     {
-        if (count.value < 1) {
-            detail::panic_count(count.value, count.where);
+        std::int64_t const width = size.at_least_one("chunks");
+        List<List> parts;
+        for (std::int64_t first = 0, stop = 0; first < len(); first = stop) {
+            stop = len() - first > width ? first + width : len();
+            parts.push(slice(first, stop));
         }
-        List made;
-        for (std::int64_t left = len(); left > 0; left -= count.value) {
-            made.push(end()[-left]);
+        return parts;
+    }
+    /// Returns every run of `size` neighbours. Panics with P001 if `size` is less than 1.
+    List<List> windows(Index size) const
+    {
+        std::int64_t const width = size.at_least_one("windows");
+        List<List> parts;
+        for (std::int64_t first = 0; width <= len() - first; ++first) {
+            parts.push(slice(first, first + width));
         }
-        return made;
+        return parts;
     }
 
     Option<std::int64_t> index_of(T const& wanted) const
@@ -189,34 +212,83 @@ public:
         }
         return none;
     }
-    bool contains(T const& wanted) const { return index_of(wanted).is_some(); }
+    /// Returns the first position of `wanted` in a list that is sorted as by `sort`.
+    Option<std::int64_t> binary_search(T const& wanted) const
+    {
+        std::int64_t const at =
+            bisect([&wanted](T const& element) { return detail::comes_before(element, wanted); });
+        if (at == len() || detail::comes_before(wanted, begin()[at])) {
+            return none;
+        }
+        return at;
+    }
+    /// Returns the position of the first element for which `holds` is false, by binary search. All
+    /// elements for which it is true must come first.
+    template <class F> auto partition_point(F holds) const
+    {
+        if constexpr (detail::Waits<F, T const&>) {
+            return bisect_waiting(*this, std::move(holds));
+        } else {
+            return List(*this).bisect(holds);
+        }
+    }
+
+    /// Exchanges two elements. Panics with P001 if a position is out of bounds.
+    void swap(Index first, Index second)
+    {
+        second.within(elements_.size());
+        std::swap((*this)[first], (*this)[second]);
+    }
+    /// Keeps the first `length` elements. Panics with P001 if `length` is negative.
+    void truncate(Index length)
+    {
+        if (length.value < 0) {
+            detail::panic_count(length.value, length.where);
+        }
+        while (len() > length.value) {
+            pop();
+        }
+    }
+    /// Removes each element that is equal to the element before it.
+    void dedup()
+    {
+        List<bool> kept;
+        kept.reserve(len());
+        for (std::int64_t i = 0; i < len(); ++i) {
+            kept.push(i == 0 || !(begin()[i] == begin()[i - 1]));
+        }
+        keep_marked(kept);
+    }
+
+    // The next three methods first call the function, which sees the list unchanged, and then
+    // change the list. They panic with P001 if its length has changed in between. If the function
+    // waits, the list must stay where it is until the task has ended.
+
+    /// Removes the elements for which `keep` is false.
+    template <class F>
+    auto retain(F keep, std::source_location where = std::source_location::current())
+    {
+        return detail::then(this->map(std::move(keep)), [this, where](List<bool> const& kept) {
+            detail::require_length(len(), kept.len(), "retain", where);
+            keep_marked(kept);
+        });
+    }
+    /// Sorts stably. `order(a, b)` returns `a < b`, or a number that is negative in that case.
+    template <class F>
+    auto sort_by(F order, std::source_location where = std::source_location::current())
+    {
+        return replace_by(this->sorted_by(std::move(order)), "sort_by", where);
+    }
+    /// Sorts stably by the result of `key_of`, which is called once for each element.
+    template <class F>
+    auto sort_by_key(F key_of, std::source_location where = std::source_location::current())
+    {
+        return replace_by(this->sorted_by_key(std::move(key_of)), "sort_by_key", where);
+    }
 
     void sort()
     {
-        sort_with([](T const& a, T const& b) {
-            if constexpr (std::is_floating_point_v<T>) {
-                return std::strong_order(a, b) < 0;
-            } else {
-                return a < b;
-            }
-        });
-    }
-    // `order` is a comparison ("a comes before b", or a negative number) or the key of an element.
-    template <class F> void sort_by(F order)
-    {
-        List made(*this); // what `order` reads of this list stays as it was
-        if constexpr (std::is_invocable_v<F&, T const&, T const&>) {
-            made.sort_with([&order](T const& a, T const& b) {
-                if constexpr (std::is_same_v<decltype(order(a, b)), bool>) {
-                    return order(a, b);
-                } else {
-                    return order(a, b) < 0;
-                }
-            });
-        } else {
-            made.sort_with([&order](T const& a, T const& b) { return order(a) < order(b); });
-        }
-        elements_.swap(made.elements_);
+        sort_with([](T const& a, T const& b) { return detail::comes_before(a, b); });
     }
     // Numbers with a higher leading bit first; equal ones stay in order.
     void sort_desc_by_msb()
@@ -232,109 +304,6 @@ public:
         for (std::size_t i = 0, j = elements_.size(); i + 1 < j; ++i) {
             std::swap(data[i], data[--j]);
         }
-    }
-    List sorted() const
-    {
-        List made(*this);
-        made.sort();
-        return made;
-    }
-    template <class F> List sorted_by(F order) const
-    {
-        List made(*this);
-        made.sort_by(std::move(order));
-        return made;
-    }
-    List reversed() const
-    {
-        List made(*this);
-        made.reverse();
-        return made;
-    }
-
-    template <class F> auto map(F&& function) const
-    {
-        List<detail::ValueOf<F&, T const&>> made;
-        made.reserve(len());
-        for (T const& element : held()) {
-            made.push(detail::value_of(function, element));
-        }
-        return made;
-    }
-    template <class F> List filter(F&& keep) const
-    {
-        List made;
-        for (T const& element : held()) {
-            if (keep(element)) {
-                made.push(element);
-            }
-        }
-        return made;
-    }
-    template <class A, class F> A fold(A accumulated, F&& function) const
-    {
-        for (T const& element : held()) {
-            accumulated = function(std::move(accumulated), element);
-        }
-        return accumulated;
-    }
-    template <class A, class F> A reduce(A accumulated, F&& function) const
-    {
-        return fold(std::move(accumulated), function);
-    }
-    template <class F> void each(F&& function) const
-    {
-        for (T const& element : held()) {
-            function(element);
-        }
-    }
-    template <class F> bool any(F&& holds) const { return find(holds).is_some(); }
-    template <class F> bool all(F&& holds) const
-    {
-        return !any([&holds](T const& element) { return !holds(element); });
-    }
-    template <class F> Option<T> find(F&& wanted) const
-    {
-        for (T const& element : held()) {
-            if (wanted(element)) {
-                return element;
-            }
-        }
-        return none;
-    }
-    T sum(std::source_location where = std::source_location::current()) const
-    {
-        T total{};
-        for (T const& element : *this) {
-            total = janus::add(total, element, where);
-        }
-        return total;
-    }
-    Option<T> min() const
-    {
-        return best([](T const& a, T const& b) { return a < b; });
-    }
-    Option<T> max() const
-    {
-        return best([](T const& a, T const& b) { return b < a; });
-    }
-    String join(String const& separator) const; // text.hpp
-    List<std::tuple<std::int64_t, T>> enumerate() const
-    {
-        List<std::tuple<std::int64_t, T>> made;
-        made.reserve(len());
-        for (std::int64_t i = 0; i < len(); ++i) {
-            made.push({i, begin()[i]});
-        }
-        return made;
-    }
-    template <class U> List<std::tuple<T, U>> zip(List<U> const& other) const
-    {
-        List<std::tuple<T, U>> made;
-        for (std::int64_t i = 0; i < len() && i < other.len(); ++i) {
-            made.push({begin()[i], other.begin()[i]});
-        }
-        return made;
     }
 
     friend List operator+(List head, List const& tail)
@@ -367,14 +336,88 @@ public:
 
 private:
     template <class> friend class Slice;
+    template <class, class> friend class Sequence;
     template <class, bool> friend class Hoisted;
     friend detail::JournalAccess;
 
-    // A callback may change the list it was called from; the walk sees the elements of its start.
-    List held() const { return *this; }
-    std::int64_t clamp(std::int64_t count) const
+    // Moves the marked elements together. Elements before the first unmarked one are not touched,
+    // so a journal notes only the rest.
+    void keep_marked(List<bool> const& kept)
     {
-        return count < 0 ? 0 : count > len() ? len() : count;
+        Option<std::int64_t> const first_removed = kept.index_of(false);
+        if (first_removed.is_none()) {
+            return;
+        }
+        std::int64_t length = *first_removed;
+        elements_.own_for(static_cast<std::size_t>(length), elements_.size());
+        for (std::int64_t i = length + 1; i < kept.len(); ++i) {
+            if (kept[i]) {
+                swap(length++, i);
+            }
+        }
+        truncate(length);
+    }
+    template <class Sorting>
+    auto replace_by(Sorting sorting, char const* method, std::source_location where)
+    {
+        return detail::then(std::move(sorting), [this, method, where](List result) {
+            detail::require_length(len(), result.len(), method, where);
+            elements_.swap(result.elements_);
+        });
+    }
+    // The positions among which a binary search has yet to decide.
+    struct Bounds {
+        std::int64_t low;
+        std::int64_t high;
+
+        std::int64_t middle() const { return low + (high - low) / 2; }
+        Bounds half(bool upper) const
+        {
+            return upper ? Bounds{middle() + 1, high} : Bounds{low, middle()};
+        }
+    };
+    template <class F> std::int64_t bisect(F&& holds) const
+    {
+        Bounds open{0, len()};
+        while (open.low < open.high) {
+            open = open.half(holds(begin()[open.middle()]));
+        }
+        return open.low;
+    }
+    template <class F, class Position = std::int64_t>
+    static Task<Position> bisect_waiting(List list, F holds)
+    {
+        Bounds open{0, list.len()};
+        while (open.low < open.high) {
+            auto probe = holds(list.begin()[open.middle()]);
+            bool const held = co_await probe;
+            open = open.half(held);
+        }
+        co_return open.low;
+    }
+    template <class F> static auto in_order(List list, F order)
+    {
+        if constexpr (detail::Waits<F, T const&, T const&>) {
+            return in_order_waiting(std::move(list), std::move(order));
+        } else {
+            list.sort_with(
+                [&order](T const& a, T const& b) { return detail::SaysLess{}(order(a, b)); });
+            return list;
+        }
+    }
+    // Binary insertion sort, which is stable and needs few comparisons.
+    template <class F> static Task<List> in_order_waiting(List list, F order)
+    {
+        List result;
+        for (T const& element : list) {
+            auto search = result.partition_point([&order, &element](T const& other) {
+                return detail::then(order(element, other),
+                                    [](auto answer) { return !detail::SaysLess{}(answer); });
+            });
+            std::int64_t const at = co_await search;
+            result.insert(at, element);
+        }
+        co_return result;
     }
     template <class Less> void sort_with(Less less)
     {
@@ -384,16 +427,6 @@ private:
         detail::stable_sort(held.elements_.data(), held.elements_.size(), std::move(less));
         elements_.swap(held.elements_);
     }
-    template <class Better> Option<T> best(Better better) const
-    {
-        Option<T> found;
-        for (T const& element : *this) {
-            if (found.is_none() || better(element, *found)) {
-                found = element;
-            }
-        }
-        return found;
-    }
 
     detail::SharedArray<T> elements_;
 };
@@ -401,3 +434,5 @@ private:
 template <class T> List(std::initializer_list<T>) -> List<T>;
 
 } // namespace janus
+
+#pragma GCC diagnostic pop

@@ -5,9 +5,11 @@
 #include <compare>
 #include <new>
 #include <source_location>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 
+#include <janus/values/callbacks.hpp>
 #include <janus/values/copy_traits.hpp>
 #include <janus/values/forward.hpp>
 #include <janus/values/panic.hpp>
@@ -122,20 +124,70 @@ public:
         return is_some_ ? std::move(value_) : static_cast<T>(std::forward<U>(other));
     }
 
-    template <class F> constexpr auto map(F&& function) const
+    /// Returns the content. Panics with P005 and `message` if there is none.
+    T expect(std::string_view message,
+             std::source_location where = std::source_location::current()) const
     {
-        using R = detail::ValueOf<F&, T const&>;
-        return is_some_ ? Option<R>(detail::value_of(function, value_)) : Option<R>();
+        if (!is_some_) [[unlikely]] {
+            panic("P005", message, where);
+        }
+        return value_;
     }
-    // `function` yields an option itself.
-    template <class F> constexpr auto and_then(F&& function) const
+    /// Returns the content, or `error` if there is none.
+    template <class E>
+    Result<T, E> ok_or(E error, std::source_location where = std::source_location::current()) const
     {
-        using R = std::remove_cvref_t<std::invoke_result_t<F&, T const&>>;
-        return is_some_ ? R(function(value_)) : R();
+        return is_some_ ? Result<T, E>(value_) : Result<T, E>(Failure<E>{std::move(error), where});
     }
-    template <class F> constexpr Option filter(F&& keep) const
+    /// Turns an option of an option into one option.
+    T flatten() const { return is_some_ ? value_ : T(); }
+    /// Returns this option and leaves it empty.
+    Option take()
     {
-        return is_some_ && keep(value_) ? *this : Option();
+        Option taken(std::move(*this));
+        reset();
+        return taken;
+    }
+
+    // The methods that take a function mean what they do in Rust. If the function returns a Task,
+    // the method returns a Task of its result.
+
+    template <class F> auto map(F function) const
+    {
+        using Mapped = Option<detail::Returned<F, T const&>>;
+        return if_some(function, detail::Becomes<Mapped>{}, Mapped());
+    }
+    template <class F> auto and_then(F function) const
+    {
+        using Next = detail::Returned<F, T const&>;
+        return if_some(function, detail::Becomes<Next>{}, Next());
+    }
+    template <class F> auto filter(F keep) const
+    {
+        return if_some(
+            keep, [held = *this](bool kept) { return kept ? held : Option(); }, Option());
+    }
+    template <class F> auto is_some_and(F holds) const
+    {
+        return if_some(holds, detail::Becomes<bool>{}, false);
+    }
+    template <class F> auto or_else(F other) const
+    {
+        return is_some_ ? detail::without_call<F>(*this)
+                        : detail::call_then(other, detail::Becomes<Option>{});
+    }
+    template <class F> auto unwrap_or_else(F other) const
+    {
+        return is_some_ ? detail::without_call<F>(value_)
+                        : detail::call_then(other, detail::Becomes<T>{});
+    }
+    template <class F>
+    auto ok_or_else(F error, std::source_location where = std::source_location::current()) const
+    {
+        using E = detail::Returned<F>;
+        auto const fail = [where](E made) { return Option().ok_or(std::move(made), where); };
+        return is_some_ ? detail::without_call<F>(Result<T, E>(value_))
+                        : detail::call_then(error, fail);
     }
 
     template <class... Arguments> T& emplace(Arguments&&... arguments)
@@ -169,6 +221,11 @@ public:
     }
 
 private:
+    template <class F, class Next, class R> auto if_some(F& function, Next next, R otherwise) const
+    {
+        return is_some_ ? detail::call_then(function, std::move(next), value_)
+                        : detail::without_call<F, T>(std::move(otherwise));
+    }
     constexpr void require(std::source_location where) const
     {
         if (!is_some_) [[unlikely]] {

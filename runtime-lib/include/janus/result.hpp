@@ -10,6 +10,7 @@
 #include <utility>
 
 #include <janus/error.hpp>
+#include <janus/option.hpp>
 #include <janus/values/ask_error.hpp>
 #include <janus/values/forward.hpp>
 #include <janus/values/panic.hpp>
@@ -45,6 +46,8 @@ template <class E, class U> E to_error(U&& from)
 }
 
 [[noreturn]] void panic_unwrap(Error const& error, std::source_location where);
+[[noreturn]] void panic_expect(std::string_view message, Error const& error,
+                               std::source_location where);
 [[noreturn, gnu::cold]] void panic_no_error(std::source_location where);
 
 // The place of an error that passes `here`: what the runtime made, the program got there. `header`
@@ -90,8 +93,10 @@ public:
                    Failure<E>{detail::to_error<E>(failure.error), failure.where})
     {}
 
-    // From a `Channel[void]`, where nothing is a value like others.
-    Result(Result<Unit, E>&& other) requires std::is_void_v<T>
+    // From a `Channel[void]`, where nothing is a value like others. It is a template so that it
+    // does not count as the move constructor of `Result<Unit, E>`.
+    template <std::same_as<Unit> Nothing>
+    Result(Result<Nothing, E>&& other) requires std::is_void_v<T>
         : Result(other.is_ok() ? Result(Unit{}) : Result(std::move(other).failure()))
     {}
 
@@ -146,12 +151,78 @@ public:
         return is_ok() ? *std::move(*this) : static_cast<value_type>(std::forward<U>(other));
     }
 
+    /// Returns the value. Panics with P005, `message` and the error if there is none.
+    value_type expect(std::string_view message,
+                      std::source_location at = std::source_location::current()) const
+    {
+        if (is_error()) [[unlikely]] {
+            detail::panic_expect(message, shown_error(), at);
+        }
+        return **this;
+    }
+    /// Returns the value as an option, and drops the error.
+    Option<value_type> ok() const { return is_ok() ? some(**this) : Option<value_type>(); }
+    /// Returns the error as an option, and drops the value.
+    Option<E> err() const { return is_error() ? some(error()) : Option<E>(); }
+    /// Turns a result of a result with the same error type into one result.
+    value_type flatten() const { return is_ok() ? **this : value_type(failure()); }
+
+    // The methods that take a function mean what they do in Rust. If the function returns a Task,
+    // the method returns a Task of its result. An error keeps the place at which it was made.
+
+    template <class F> auto map(F function) const
+    {
+        return if_ok<Result<detail::Returned<F, value_type const&>, E>>(function);
+    }
+    template <class F> auto and_then(F function) const
+    {
+        return if_ok<detail::Returned<F, value_type const&>>(function);
+    }
+    template <class F> auto is_ok_and(F holds) const { return ok().is_some_and(std::move(holds)); }
+    template <class F> auto map_err(F function) const
+    {
+        using Other = detail::Returned<F, E const&>;
+        auto const fail = [at = is_error() ? where() : std::source_location()](Other mapped) {
+            return Result<T, Other>(Failure<Other>{std::move(mapped), at});
+        };
+        return if_error<Result<T, Other>>(function, fail);
+    }
+    template <class F> auto or_else(F function) const
+    {
+        using Next = detail::Returned<F, E const&>;
+        return if_error<Next>(function, detail::Becomes<Next>{});
+    }
+    template <class F> auto unwrap_or_else(F function) const
+    {
+        return if_error<value_type>(function, detail::Becomes<value_type>{});
+    }
+
     friend bool operator==(Result const& a, Result const& b)
     {
         return a.is_ok() == b.is_ok() && (a.is_ok() ? *a == *b : a.error() == b.error());
     }
 
 private:
+    template <class R, class F> auto if_ok(F& function) const
+    {
+        return is_ok() ? detail::call_then(function, detail::Becomes<R>{}, **this)
+                       : detail::without_call<F, value_type>(R(failure()));
+    }
+    template <class R, class F, class Next> auto if_error(F& function, Next next) const
+    {
+        return is_ok() ? detail::without_call<F, E>(R(**this))
+                       : detail::call_then(function, next, error());
+    }
+    // `ok_or` and `map_err` can put any value in the place of the error.
+    Error shown_error() const
+    {
+        if constexpr (std::is_constructible_v<Error, E const&>) {
+            return Error(error());
+        } else {
+            return Error(janus::to_text(error()));
+        }
+    }
+
     value_type* held() const
     {
         return static_cast<value_type*>(const_cast<void*>(content_.data()));
@@ -164,7 +235,7 @@ private:
     void require(std::source_location at) const
     {
         if (is_error()) [[unlikely]] {
-            detail::panic_unwrap(Error(error()), at);
+            detail::panic_unwrap(shown_error(), at);
         }
     }
 

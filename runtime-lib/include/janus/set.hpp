@@ -13,17 +13,9 @@
 
 namespace janus {
 
-namespace detail {
-
-struct Itself {
-    template <class T> T const& operator()(T const& entry) const { return entry; }
-};
-
-} // namespace detail
-
-template <class T> class Set {
+template <class T> class Set : public Sequence<Set<T>, T> {
 public:
-    using value_type = T;
+    using key_type = T;
 
     Set() = default;
     Set(std::initializer_list<T> elements)
@@ -65,6 +57,16 @@ public:
         return table_.own().remove(held).is_some();
     }
     void clear() { table_ = {}; }
+    /// Asks `keep` about every element, and then removes those for which it was false. If `keep`
+    /// waits, the set must stay where it is until the task has ended.
+    template <class F> auto retain(F keep)
+    {
+        return detail::then(this->rejected_by(std::move(keep)), [this](List<T> const& rejected) {
+            for (T const& element : rejected) {
+                remove(element);
+            }
+        });
+    }
 
     Set union_(Set const& other) const
     {
@@ -77,38 +79,13 @@ public:
     Set union_with(Set const& other) const { return union_(other); }
     Set intersect(Set const& other) const
     {
-        return filter([&other](T const& element) { return other.contains(element); });
+        return this->filter([&other](T const& element) { return other.contains(element); });
     }
     Set difference(Set const& other) const
     {
-        return filter([&other](T const& element) { return !other.contains(element); });
+        return this->filter([&other](T const& element) { return !other.contains(element); });
     }
     bool is_subset(Set const& other) const { return intersect(other).len() == len(); }
-    template <class F> Set filter(F&& keep) const
-    {
-        Set made;
-        for (T const& element : Set(*this)) {
-            if (keep(element)) {
-                made.insert(element);
-            }
-        }
-        return made;
-    }
-    template <class F> void each(F&& function) const
-    {
-        for (T const& element : Set(*this)) {
-            function(element);
-        }
-    }
-    List<T> to_list() const
-    {
-        List<T> made;
-        made.reserve(len());
-        for (T const& element : *this) {
-            made.push(element);
-        }
-        return made;
-    }
 
     // Equal elements; their order does not matter.
     friend bool operator==(Set const& a, Set const& b)

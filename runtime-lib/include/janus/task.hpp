@@ -11,6 +11,7 @@
 #include <janus/detail/memory/memory_pool.hpp>
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/option.hpp>
+#include <janus/values/callbacks.hpp>
 #include <janus/values/unit.hpp>
 
 namespace janus {
@@ -157,18 +158,6 @@ template <class T, class Other> Task<T> converted(Task<Other> task)
     Other value = co_await task;
     co_return T(std::move(value));
 }
-
-template <class T> inline constexpr bool is_task = false;
-template <class T> inline constexpr bool is_task<Task<T>> = true;
-
-template <class R> struct TaskValueOf {
-    using type = R;
-};
-template <class T> struct TaskValueOf<Task<T>> {
-    using type = T;
-};
-// The result of a call, once it is awaited if it has to be.
-template <class R> using TaskValue = typename TaskValueOf<R>::type;
 
 } // namespace detail
 

@@ -80,6 +80,11 @@ void panic_unwrap(Error const& error, std::source_location where)
     throw Panic("P005", fmt::format("unwrap of error '{}'", error_with_details(error)), where);
 }
 
+void panic_expect(std::string_view message, Error const& error, std::source_location where)
+{
+    throw Panic("P005", fmt::format("{}: {}", message, error_with_details(error)), where);
+}
+
 void panic_no_error(std::source_location where)
 {
     throw Panic("P005", "`error` of a success", where);

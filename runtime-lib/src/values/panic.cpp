@@ -2,6 +2,8 @@
 
 #include <execinfo.h>
 
+#include <fmt/core.h>
+
 namespace janus {
 
 Panic::Panic(std::string_view code, std::string_view text, std::source_location where)
@@ -29,6 +31,20 @@ void panic_index(long long index, long long length, std::source_location where)
 void panic_count(long long count, std::source_location where)
 {
     throw Panic("P001", std::to_string(count) + " is no number of elements", where);
+}
+
+void panic_less_than_one(char const* method, long long value, std::source_location where)
+{
+    throw Panic("P001", fmt::format("`{}` needs a number of at least 1, not {}", method, value),
+                where);
+}
+
+void panic_length_changed(char const* method, std::source_location where)
+{
+    throw Panic(
+        "P001",
+        fmt::format("the length of the collection changed while `{}` was working on it", method),
+        where);
 }
 
 void panic_slice(long long first, long long end, long long length, std::source_location where)

@@ -3,6 +3,8 @@
 #include <catch2/catch.hpp>
 
 #include <janus/codec.hpp>
+#include <janus/priority_queue.hpp>
+#include <janus/sorted_map.hpp>
 
 #include "codec/change_log.hpp"
 #include "grain/stored_state.hpp"
@@ -134,6 +136,15 @@ void change(Values& v, Values& copy, SeededRandom& random)
         [&] { rarely ? void(v.inner.list = v.list) : void(copy = v); },
         [&] { rarely ? void(v = copy) : void(); },
         [&] { n == 0 && rarely ? void(v = {}) : void(); },
+        [&] { in(v.list) ? v.list.swap(0, n) : v.list.dedup(); },
+        [&] { v.list.retain([n](std::int64_t x) { return x != n; }); },
+        [&] { v.deque.retain([n](auto const& x) { return x != janus::some(n); }); },
+        [&] { v.set.retain([n](std::int64_t x) { return x != n; }); },
+        [&] { v.map.retain([n](auto const& entry) { return std::get<0>(entry) != n; }); },
+        [&] { v.map.update(n, [](Inner const& old) {
+                  return Inner{old.list, "updated"};
+              }); },
+        [&] { v.map.get_or_insert(n, {}); },
     };
     ways[(random.next() >> 32) % std::size(ways)]();
 }
@@ -246,6 +257,100 @@ TEST_CASE("an older program reads the changes of a newer one and loses none", "[
     CHECK(janus::to_text(newer.values.map.at(2)) == R"( { list: [2, 9], text: "unknown" })");
     CHECK(janus::to_text(newer.values.inner) == R"( { list: [2, 9, 9, 9], text: "unknown" })");
     CHECK(newer.values.set.len() == 3);
+}
+
+// Stored changes append to a collection, so these two are stored in another order than they have.
+template <class Value> struct Ordered {
+    janus::SortedMap<std::int64_t, Value> map;
+    janus::PriorityQueue<std::int64_t> queue;
+    String ballast = String("x").repeat(4'000);
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& make_nvp("map", map) & make_nvp("queue", queue) & make_nvp("ballast", ballast);
+    }
+};
+
+void change(Ordered<Inner>& v, Ordered<Inner>& copy, SeededRandom& random)
+{
+    auto const n = static_cast<std::int64_t>(random.next() >> 58);
+    std::function<void()> const ways[] = {
+        [&] {
+            v.map.set(n, Inner{{n}, "new"});
+        },
+        [&] { v.map.get_or_insert(-n, {}); },
+        [&] { v.map.contains(n) ? v.map[n].list.push(n) : void(v.map.remove(-n)); },
+        [&] { n % 2 == 0 ? v.map.pop_first() : v.map.pop_last(); },
+        [&] { v.queue.push(n); },
+        [&] { v.queue.push(n / 8); },
+        [&] { n % 2 == 0 ? v.queue.pop() : v.queue.pop_min(); },
+        [&] { v.queue.retain([n](std::int64_t x) { return x != n; }); },
+        [&] { n < 8 ? void(v = copy) : void(copy = v); },
+        [&] { n == 0 ? v.map.clear() : copy.queue.push(n); },
+    };
+    ways[(random.next() >> 32) % std::size(ways)]();
+}
+
+TEST_CASE("after any changes the store has the sorted map and the queue", "[grain][changes]")
+{
+    SeededRandom random(mixed(1));
+    Kept<Ordered<Inner>> grain;
+    Kept<Ordered<Inner>> restarted;
+    Ordered<Inner> copy;
+    grain.values.ballast = grain.values.ballast + "y";
+    grain.commit();
+    for (int turn = 0; turn < 1'000; ++turn) {
+        std::uint64_t const choice = (random.next() >> 32) % 100;
+        for (std::uint64_t i = choice == 0 ? 600 : random.next() >> 62; i > 0; --i) {
+            change(grain.values, copy, random);
+        }
+        choice == 1 ? grain.wake() : choice == 2 ? grain.reload() : void();
+        grain.commit(choice > 60 ? Moment::mid_turn : Moment::at_rest);
+        restarted.row = grain.row;
+        restarted.wake();
+        CAPTURE(turn);
+        REQUIRE(restarted.encoded() == grain.encoded());
+    }
+    CHECK(grain.appends > 400);
+}
+
+TEST_CASE("a commit to a sorted map or a queue costs what has changed", "[grain][changes]")
+{
+    Kept<Ordered<Inner>> grain;
+    for (std::int64_t n = 0; n < 2'000; ++n) {
+        grain.values.map.set(2 * n, {});
+        grain.values.queue.push(n);
+    }
+    grain.commit();
+    for (std::int64_t n = 0; n < 50; ++n) {
+        Ordered<Inner> const sent = n % 10 == 0 ? grain.values : Ordered<Inner>();
+        grain.values.map.set(2 * n + 1, {});
+        grain.values.map.retain([n](auto const& entry) { return std::get<0>(entry) != 2 * n; });
+        grain.values.queue.push(n);
+        grain.values.queue.pop();
+        REQUIRE(grain.commit() < 100);
+    }
+    grain.values.map.get_or_insert(1, {});
+    grain.values.queue.retain([](std::int64_t) { return true; });
+    CHECK(grain.commit() == 0);
+}
+
+TEST_CASE("unknown fields stay with entries that are stored out of order", "[grain][changes]")
+{
+    Kept<Ordered<Inner>> newer;
+    Kept<Ordered<OlderInner>> older;
+    for (std::int64_t const key : {5, 1, 3}) {
+        newer.values.map.set(key, {{}, janus::to_text(key)});
+        newer.commit();
+    }
+    REQUIRE(newer.appends == 2);
+    older.row = newer.row;
+    older.wake();
+    older.values.map[3].list.push(9);
+    older.commit();
+    newer.row = older.row;
+    newer.wake();
+    CHECK(newer.values.map.values().map([](Inner const& one) { return one.text; }) ==
+          janus::List<String>{"1", "3", "5"});
 }
 
 TEST_CASE("any damaged byte and any lost change is noticed", "[grain][changes]")

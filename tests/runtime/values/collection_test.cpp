@@ -83,7 +83,7 @@ TEST_CASE("sorting is stable and safe whatever the comparison says", "[values][l
     for (std::int64_t i = 0; i < 500; ++i) {
         pairs.push({(i * 7919) % 13, i});
     }
-    pairs.sort_by([](auto const& pair) { return std::get<0>(pair); });
+    pairs.sort_by_key([](auto const& pair) { return std::get<0>(pair); });
     for (std::int64_t i = 1; i < pairs.len(); ++i) {
         CHECK(pairs[i - 1] < pairs[i]);
     }

@@ -54,6 +54,8 @@ Cargo full_cargo()
     cargo.deque.push_back(janus::none);
     cargo.deque.push_back(janus::Option<std::int64_t>());
     cargo.deque.push_back(janus::Option<std::int64_t>(7));
+    cargo.sorted = {{2, String("b")}, {1, String("a")}};
+    cargo.queue = {1, 3, 1};
     cargo.array = {1, 2, 65535};
     cargo.point = janus::none;
     cargo.shapes = {{sample::Shape::Rect{3, String("r")}}, {sample::Shape::Empty{}}};

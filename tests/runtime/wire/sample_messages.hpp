@@ -23,6 +23,8 @@ struct Cargo {
     janus::HashMap<janus::String, janus::List<std::int64_t>> map;
     janus::Set<std::tuple<std::int32_t, bool>> set;
     janus::Deque<janus::Option<janus::Option<std::int64_t>>> deque;
+    janus::SortedMap<std::int64_t, janus::String> sorted;
+    janus::PriorityQueue<std::int64_t> queue;
     std::array<std::uint16_t, 3> array{};
     janus::Option<sample::Point> point = sample::Point{1, 2};
     janus::List<sample::Shape> shapes;
@@ -43,6 +45,7 @@ struct Cargo {
         archive& make_nvp("letter", letter) & make_nvp("text", text) & make_nvp("raw", raw);
         archive& make_nvp("list", list) & make_nvp("map", map) & make_nvp("set", set);
         archive& make_nvp("deque", deque) & make_nvp("array", array) & make_nvp("point", point);
+        archive& make_nvp("sorted", sorted) & make_nvp("queue", queue);
         archive& make_nvp("shapes", shapes) & make_nvp("level", level);
         archive& make_nvp("result", result) & make_nvp("at", at) & make_nvp("time", time);
         archive& make_nvp("id", id) & make_nvp("chain", chain) & make_nvp("unit", unit);

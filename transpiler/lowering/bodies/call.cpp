@@ -306,6 +306,18 @@ static bool of_slice(Function const& function)
     return function.mutates_self || function.name == "len" || function.name == "is_empty";
 }
 
+/// Wraps each function of several parameters that is given where the library passes one tuple.
+static void spread_functions(Call const& call, std::vector<cpp::Expr>& parts)
+{
+    for (std::size_t i = 0; i < parts.size() && i < call.function->parameters.size(); ++i) {
+        TypeRef const wanted = call.function->parameters[i]->type;
+        TypeRef const given = call.arguments[i]->type;
+        if (wanted->kind == TypeKind::function && given->kind == TypeKind::function &&
+            given->arguments.size() > wanted->arguments.size())
+            parts[i] = cpp::call("janus::Spread", {std::move(parts[i])});
+    }
+}
+
 /// `List.new()`, `Channel[T].buffered(3)`.
 cpp::Expr Body::static_builtin(Call const& made, std::string const& name,
                                std::vector<cpp::Expr> arguments) const
@@ -341,11 +353,14 @@ cpp::Expr Body::call_builtin(Expr& expression)
     for (std::size_t i = 0; i < made.arguments.size(); ++i) {
         bool const receiver = i == 0 && function.owner && !function.is_static;
         Use const use{deduced || receiver, !receiver && function.mutates_self};
-        wanted_operands.push_back(
-            {made.arguments[i], use, receiver, receiver && function.mutates_self});
+        bool const changed = receiver && function.mutates_self;
+        bool const holds =
+            changed && calls_back(made.arguments) && may_lose(function, made.arguments, 0);
+        wanted_operands.push_back({made.arguments[i], use, receiver, changed, holds});
     }
     auto parts = operands(wanted_operands, Order::unspecified);
     say_function_types(made, TypeKind::parameter, parts); // of what `fold` begins with
+    spread_functions(made, parts);
     if (made.in_parallel)
         parts.push_back(cpp::name("janus::Handling::in_parallel"));
     if (name == "janus::sleep_for") {
@@ -368,11 +383,6 @@ cpp::Expr Body::call_builtin(Expr& expression)
     cpp::Expr receiver = steady_receiver(made, parts[0]);
     if (made.arguments[0]->type->kind == TypeKind::slice && !of_slice(function))
         receiver = cpp::method(std::move(receiver), "list", {});
-    if (function.variant_of) {
-        parts[0] = std::move(receiver);
-        return awaited(cpp::call(name, std::move(parts)), "auto",
-                       snake_case(function.name) + "_task", expression.type, wanted);
-    }
     parts.erase(parts.begin());
     bool const waits_for_reply = function.suspends && name == "wait" && parts.size() == 1;
     if (waits_for_reply)
@@ -380,11 +390,12 @@ cpp::Expr Body::call_builtin(Expr& expression)
     cpp::Expr called = cpp::method(receiver, name, std::move(parts));
     if (!function.suspends)
         return called;
-    std::string const type =
-        waits_for_reply ? "janus::Asking<" + module_.spell(expression.type->arguments[0]) + ">"
-                        : "auto";
-    return awaited(std::move(called), type, waits_for_reply ? "asking" : "waiting", expression.type,
-                   wanted);
+    if (waits_for_reply)
+        return awaited(std::move(called),
+                       "janus::Asking<" + module_.spell(expression.type->arguments[0]) + ">",
+                       "asking", expression.type, wanted);
+    std::string const hint = function.variant_of ? snake_case(function.name) + "_task" : "waiting";
+    return awaited(std::move(called), "auto", hint, expression.type, wanted);
 }
 
 /// A call of C++ that blocks its thread, on another one.

@@ -28,7 +28,11 @@ std::string_view method_of(Call const& call)
 bool is_step(Expr const& node)
 {
     std::string_view const name = node.kind == ExprKind::call ? method_of(as<Call>(node)) : "";
-    return (name == "map" || name == "filter") && is_pure_function(*as<Call>(node).arguments[1]);
+    if (name != "map" && name != "filter")
+        return false;
+    Expr const& function = *as<Call>(node).arguments[1];
+    bool const takes_element = function.type->arguments.size() == 2; // and not a tuple's parts
+    return takes_element && is_pure_function(function);
 }
 
 /// Only those that take all elements: else a panic might be left out.
@@ -38,7 +42,15 @@ bool is_end(Call const& call)
     if (name == "fold")
         return effect_of(*call.arguments[1]) == Effect::none && is_small(call.arguments[1]->type) &&
                is_pure_function(*call.arguments[2]);
-    return name == "sum" || name == "len" || name == "count" || name == "to_list";
+    return call.arguments.size() == 1 &&
+           (name == "sum" || name == "len" || name == "count" || name == "to_list");
+}
+
+/// Returns whether the expression is `iter.from(xs)` or `xs.iter()`.
+bool makes_iterator(Expr const& node)
+{
+    return node.kind == ExprKind::call && (method_of(as<Call>(node)) == "iter" ||
+                                           as<Call>(node).function->cpp_name == "janus::iter_from");
 }
 
 } // namespace
@@ -51,8 +63,7 @@ std::optional<cpp::Expr> Body::pipeline(Call& last)
     while (is_step(*calls.back()->arguments[0]))
         calls.push_back(&as<Call>(*calls.back()->arguments[0]));
     Expr* source = calls.back()->arguments[0];
-    if (source->kind == ExprKind::call &&
-        as<Call>(*source).function->cpp_name == "janus::iter_from")
+    if (makes_iterator(*source))
         source = as<Call>(*source).arguments[0];
     if (source == last.arguments[0] || !is_indexed(source->type))
         return std::nullopt;

@@ -169,15 +169,6 @@ void Body::let_pattern(Let& let)
     declare_bindings(bindings, true, mentions_);
 }
 
-namespace {
-
-bool is_map(TypeRef type)
-{
-    return type->kind == TypeKind::structure && type->structure->cpp_name == "janus::HashMap";
-}
-
-} // namespace
-
 cpp::Expr Body::place(Expr& expression, Effect later)
 {
     switch (expression.kind) {

@@ -58,7 +58,8 @@ bool stands_alone(Expr const& value, bool held)
 /// `Set.new()`.
 bool is_new_collection(Expr const& value)
 {
-    constexpr std::array<std::string_view, 4> collections{"List", "HashMap", "Set", "Deque"};
+    constexpr std::array<std::string_view, 6> collections{"List",  "HashMap",   "Set",
+                                                          "Deque", "SortedMap", "PriorityQueue"};
     if (value.kind != ExprKind::call || value.type->kind != TypeKind::structure)
         return false;
     Struct const& made = *value.type->structure;

@@ -199,7 +199,8 @@ private:
                              is_list(call.arguments[0]->type);
         if (of_list && function.name == "len")
             return use(*call.arguments[0], 2); // neither changes nor shares it
-        if (of_list && is_among(function.name, {"enumerate", "zip", "reversed", "sum"}))
+        if (of_list && is_among(function.name, {"enumerate", "zip", "reversed", "sum"}) &&
+            !is_iterator(call.arguments.back()->type))
             found_.is_brief = false;
         else if (!is_brief_in_library(call))
             enter(function);

@@ -49,13 +49,20 @@ bool is_handle(TypeRef type)
            std::find(names.begin(), names.end(), type->structure->name) != names.end();
 }
 
+/// `zip`, `chain` and `flatten` advance the iterators that they are given.
+bool holds_iterator(TypeRef type)
+{
+    return is_iterator(type) || std::ranges::any_of(type->arguments, holds_iterator);
+}
+
 Effect of_call(Call& call)
 {
     Function const& function = *call.function;
     if (function.kind != FunctionKind::builtin || function.mutates_self || function.suspends)
         return Effect::any;
     for (Expr const* argument : call.arguments) {
-        if (argument->type && argument->type->kind == TypeKind::function)
+        if (argument->type &&
+            (argument->type->kind == TypeKind::function || holds_iterator(argument->type)))
             return Effect::any;
     }
     if (function.owner && is_handle(function.owner))

@@ -240,8 +240,7 @@ bool is_borrowed(Call const& call, std::size_t at)
         return false;
     TypeRef const taken = callee.parameters[at]->type;
     TypeRef const given = callee.result;
-    bool const goes_on = given && given->kind == TypeKind::structure && given->structure->builtin &&
-                         given->structure->name == "Iter";
+    bool const goes_on = given && is_iterator(given);
     return taken && taken->kind == TypeKind::function && !goes_on;
 }
 

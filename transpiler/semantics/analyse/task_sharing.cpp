@@ -134,8 +134,7 @@ private:
         while (place->kind == ExprKind::field || place->kind == ExprKind::index) {
             bool const indexed = place->kind == ExprKind::index;
             place = indexed ? as<Index>(*place).base : as<FieldAccess>(*place).base;
-            if (indexed && place->type->kind == TypeKind::structure &&
-                place->type->structure->name == "HashMap")
+            if (indexed && is_map(place->type))
                 diagnostics_.add(Diagnostic{Code::P0014, call.arguments[0]->span,
                                             "`" + std::string(call.function->name) +
                                                 "` changes an element of a map, and waits"}

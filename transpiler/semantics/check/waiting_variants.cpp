@@ -48,16 +48,16 @@ Function* WaitingVariants::make(Function& original, WaitingParameters const& wai
     return &made;
 }
 
-/// The library has waiting versions of some methods, under the same name.
+/// The runtime's method returns a task when its function does. A lazy adapter cannot, because its
+/// function runs after the call.
 Function* WaitingVariants::make_library_version(Function& original,
                                                 WaitingParameters const& waiting)
 {
     auto const syntax = environment_.function_syntax.find(&original);
-    if (syntax == environment_.function_syntax.end() ||
+    if (syntax == environment_.function_syntax.end() || is_iterator(original.result) ||
         !find_annotation(syntax->second.syntax->annotations, "waitable"))
         return nullptr;
     Function& made = copy(original, waiting);
-    made.cpp_name = "janus::waiting::" + original.cpp_name;
     made.suspends = true;
     return &made;
 }

@@ -66,6 +66,9 @@ void resolve_actor(Environment& environment, Actor& actor, ast::Actor const& syn
                    ModuleScope& scope);
 Function* make_function(Environment& environment, ast::Function const& syntax, ModuleScope& scope,
                         FunctionKind kind);
+/// Makes a method of a runtime class from its declaration in the prelude, without its signature.
+Function* make_builtin_method(Environment& environment, ast::Function const& syntax,
+                              ModuleScope& scope);
 /// `generics` takes the type parameter of a parameter without a type; null: it needs one.
 Local* make_parameter(Environment& environment, ast::Parameter const& syntax, TypeReader& reader,
                       TypeRef self, std::vector<TypeParameter>* generics);

@@ -139,6 +139,20 @@ void report_second_parameter(Environment& environment, Function const& function,
 
 } // namespace
 
+Function* make_builtin_method(Environment& environment, ast::Function const& syntax,
+                              ModuleScope& scope)
+{
+    Function* made = make_function(environment, syntax, scope, FunctionKind::builtin);
+    std::string_view const cpp = annotation_text(find_annotation(syntax.annotations, "cpp"));
+    made->cpp_name = cpp.empty() ? syntax.name.text : cpp;
+    made->suspends = find_annotation(syntax.annotations, "waits") != nullptr;
+    made->mutates_self = find_annotation(syntax.annotations, "changes") != nullptr;
+    made->property = find_annotation(syntax.annotations, "property") != nullptr;
+    made->yields = find_annotation(syntax.annotations, "yields") != nullptr;
+    made->error_matters = find_annotation(syntax.annotations, "optional") == nullptr;
+    return made;
+}
+
 void resolve_function(Environment& environment, Function& function, ast::Function const& syntax,
                       TypeContext context)
 {

@@ -97,19 +97,11 @@ void SignatureResolver::structure(Declared<Struct, ast::Struct> const& declared)
 Function* SignatureResolver::method(ast::Function const& syntax, ModuleScope& scope,
                                     TypeContext const& context, TypeRef owner, bool builtin)
 {
-    Function* made = make_function(environment_, syntax, scope,
-                                   builtin ? FunctionKind::builtin : FunctionKind::method);
+    Function* made = builtin ? make_builtin_method(environment_, syntax, scope)
+                             : make_function(environment_, syntax, scope, FunctionKind::method);
     made->owner = owner;
-    if (builtin) {
-        std::string_view const cpp = annotation_text(find_annotation(syntax.annotations, "cpp"));
-        made->cpp_name = cpp.empty() ? syntax.name.text : cpp;
-        made->suspends = find_annotation(syntax.annotations, "waits") != nullptr;
-        made->mutates_self = find_annotation(syntax.annotations, "changes") != nullptr;
-        made->property = find_annotation(syntax.annotations, "property") != nullptr;
-        made->error_matters = find_annotation(syntax.annotations, "optional") == nullptr;
-    } else if (syntax.body) {
+    if (!builtin && syntax.body)
         declarations_.functions.push_back({made, &syntax, &scope});
-    }
     environment_.function_syntax[made].outer_generics = context.generics;
     resolve_function(environment_, *made, syntax, context);
     return made;
@@ -385,7 +377,7 @@ void SignatureResolver::impl(Declared<Impl, ast::Impl> const& declared)
             made.trait = trait->trait;
             made.as_trait = trait;
             bool const says_more = !declared.syntax->methods.empty() ||
-                                   made.trait == environment_.builtins.numeric ||
+                                   implies(*made.trait, *environment_.builtins.numeric) ||
                                    made.trait == environment_.builtins.summable;
             if (is_built_in(*made.trait) && says_more &&
                 !check_built_in_impl(environment_, made, declared.scope->module,

@@ -24,13 +24,15 @@ constexpr std::array<std::pair<std::string_view, TypeKind>, 23> scalar_names{{
     {"unit", TypeKind::void_},     {"Unit", TypeKind::void_},
 }};
 
-constexpr std::array<std::pair<std::string_view, std::string_view>, 11> aliases{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 13> aliases{{
     {"string", "String"},
     {"str", "String"},
     {"Vec", "List"},
     {"Array", "List"},
     {"Map", "HashMap"},
     {"HashSet", "Set"},
+    {"BTreeMap", "SortedMap"},
+    {"BinaryHeap", "PriorityQueue"},
     {"Queue", "Deque"},
     {"Stack", "Deque"},
     {"List", "List"},

@@ -56,6 +56,8 @@ bool implements_itself(Environment const& environment, TypeRef type, Trait const
 std::string missing_impl(Environment const& environment, TypeRef type, Trait const* trait)
 {
     std::string const name = to_string(type);
+    if (trait == environment.builtins.comparison)
+        return "return `a < b`, or `compare(a, b)`";
     if (type->kind == TypeKind::parameter)
         return "write `[" + name + ": " + std::string(trait->name) + "]` where it is declared";
     if (!home(type))
@@ -75,10 +77,10 @@ bool check_built_in_impl(Environment& environment, Impl const& impl, Module cons
 {
     std::string const trait(impl.trait->name);
     std::string const type = to_string(impl.type);
-    if (impl.trait == environment.builtins.numeric || impl.trait == environment.builtins.summable) {
-        char const* const rule = impl.trait == environment.builtins.numeric
-                                     ? "only numbers are `Numeric`"
-                                     : "only numbers and durations are `Summable`";
+    bool const is_summable = impl.trait == environment.builtins.summable;
+    if (is_summable || implies(*impl.trait, *environment.builtins.numeric)) {
+        std::string const rule = is_summable ? "only numbers and durations are `Summable`"
+                                             : "only numbers are `" + trait + "`";
         environment.report(Diagnostic{Code::S0008, span, rule}.suggest(
             "declare a trait of your own with what it must be able to do"));
         return false;

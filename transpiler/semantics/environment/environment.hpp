@@ -43,6 +43,8 @@ struct Builtins {
     Struct* hash_map = nullptr;
     Struct* set = nullptr;
     Struct* deque = nullptr;
+    Struct* sorted_map = nullptr;
+    Struct* priority_queue = nullptr;
     Struct* option = nullptr; // only their methods: the types are kinds of their own
     Struct* result = nullptr;
     Struct* reply = nullptr;
@@ -70,6 +72,9 @@ struct Builtins {
     Trait* hash = nullptr;
     Trait* numeric = nullptr;
     Trait* summable = nullptr; // numbers and `Duration`
+    Trait* integral = nullptr;
+    Trait* iterable = nullptr;
+    Trait* comparison = nullptr;
     Trait* display = nullptr;
     Trait* show = nullptr;
     Trait* clone = nullptr;
@@ -215,6 +220,13 @@ std::vector<TypeRef> implementations(Environment& environment, TypeRef type, Tra
 
 /// Whether whoever implements `trait` implements `wanted`, as far as supertraits are known.
 bool implies(Trait const& trait, Trait const& wanted);
+
+/// Returns the type of the elements of a collection, a range or an iterator, and null for any other
+/// type. The elements of a map are pairs.
+TypeRef element_type(Environment& environment, TypeRef type);
+/// Returns the `T` for which `type` satisfies the library's bound `Iterable[T]`, or null. An option
+/// counts as a collection of at most one element.
+TypeRef iterable_element(Environment& environment, TypeRef type);
 
 /// The error side of `T ! E` must be one of these.
 bool is_error_type(TypeRef type);

@@ -46,6 +46,7 @@ private:
     void expression(ast::Expr const* expression);
     void control(ast::Expr const& expression);
     void literal(ast::Expr const& expression);
+    bool is_taken(ast::Call const& call) const;
 
     std::string_view name_;
 };
@@ -178,6 +179,13 @@ void UseSearch::literal(ast::Expr const& node)
     }
 }
 
+/// Returns whether the call is `name.take()`, which leaves an option null.
+bool UseSearch::is_taken(ast::Call const& call) const
+{
+    auto const* method = ast::get_if<ast::Member>(call.callee);
+    return method && method->name.text == "take" && call.arguments.empty() && is_name(method->base);
+}
+
 void UseSearch::expression(ast::Expr const* node)
 {
     if (!node || !found.empty())
@@ -190,6 +198,8 @@ void UseSearch::expression(ast::Expr const* node)
     case ast::ExprKind::index:
         return expression(ast::as<ast::Index>(*node).base);
     case ast::ExprKind::call:
+        if (is_taken(ast::as<ast::Call>(*node)))
+            found = node->span;
         expression(ast::as<ast::Call>(*node).callee);
         return arguments(ast::as<ast::Call>(*node).arguments);
     case ast::ExprKind::unary: {

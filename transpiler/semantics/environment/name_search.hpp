@@ -8,7 +8,8 @@
 
 namespace janus::semantics {
 
-/// Where the block assigns to the name or borrows it with `&mut`; an empty span if it does not.
+/// Where the block assigns to the name, borrows it with `&mut` or calls `take()` on it; an empty
+/// span if it does not.
 source::Span assigned_in(ast::Block const& block, std::string_view name);
 
 } // namespace janus::semantics

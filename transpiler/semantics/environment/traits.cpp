@@ -5,6 +5,7 @@
 #include "semantics/program/substitute.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 namespace janus::semantics {
@@ -213,6 +214,12 @@ bool satisfies(Environment& environment, TypeRef type, Trait const* trait)
     if (trait == known.summable)
         return type->structure == known.duration || satisfies(environment, type, known.numeric) ||
                (type->kind == TypeKind::parameter && has_bound(type, trait));
+    if (trait == known.integral)
+        return is_integer(type) || (type->kind == TypeKind::parameter && has_bound(type, trait));
+    if (trait == known.comparison)
+        return type->kind == TypeKind::boolean || type->kind == TypeKind::i64;
+    if (trait == known.iterable)
+        return iterable_element(environment, type) != nullptr;
     if (trait == known.display || trait == known.show || trait == known.clone)
         return type->kind != TypeKind::function && type->kind != TypeKind::extern_type &&
                type->kind != TypeKind::dyn;
@@ -231,6 +238,8 @@ bool satisfies(Environment& environment, TypeRef type, TypeRef trait)
 {
     if (trait->arguments.empty() || type->kind == TypeKind::error || type->kind == TypeKind::never)
         return satisfies(environment, type, trait->trait);
+    if (trait->trait == environment.builtins.iterable)
+        return iterable_element(environment, type) == trait->arguments[0];
     std::vector<TypeRef> const all = implementations(environment, type, *trait->trait);
     return std::find(all.begin(), all.end(), trait) != all.end();
 }
@@ -281,6 +290,20 @@ static void keep_those_of(TypeRef type, std::vector<Function*>& methods)
         std::erase_if(methods, [&](Function const* method) { return !fits(method); });
 }
 
+static bool keeps_length(Function const& method)
+{
+    constexpr std::array<std::string_view, 5> in_place{"sort", "sort_by", "sort_by_key", "reverse",
+                                                       "swap"};
+    return !method.mutates_self || std::ranges::count(in_place, method.name) != 0;
+}
+
+/// Drops the library's methods that yield to one of the program.
+static void prefer_own(std::vector<Function*>& methods)
+{
+    if (std::ranges::count(methods, FunctionKind::method, &Function::kind) != 0)
+        std::erase_if(methods, [](Function const* method) { return method->yields; });
+}
+
 std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::string_view name)
 {
     std::vector<Function*> const* all = nullptr;
@@ -296,9 +319,7 @@ std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::s
     case TypeKind::slice:
         // Those that leave its length alone.
         for (Function* method : environment.builtins.list->methods)
-            if (is_called(*method, name) &&
-                (!method->mutates_self || method->name == "sort" || method->name == "sort_by" ||
-                 method->name == "reverse"))
+            if (is_called(*method, name) && keeps_length(*method))
                 found.push_back(method);
         break;
     case TypeKind::option:
@@ -336,7 +357,10 @@ std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::s
     for (auto const& [pattern, others] : environment.other_methods)
         if (pattern != type && pattern->kind != TypeKind::parameter && matches(pattern, type))
             add(others);
-    keep_those_of(type, found);
+    bool const has_list_methods = type->kind == TypeKind::array || type->kind == TypeKind::slice;
+    keep_those_of(has_list_methods ? environment.list(type->arguments[0]) : type, found);
+    if (!name.empty())
+        prefer_own(found);
     return found;
 }
 

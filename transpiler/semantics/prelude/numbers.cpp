@@ -61,4 +61,35 @@ extern func random_float() -> f64 = "janus::random_float"
 )JANUS";
 }
 
+/// Arithmetic that does not panic on overflow, and the classes of floats.
+std::string_view prelude_arithmetic()
+{
+    return R"JANUS(
+extern func checked_add[T: Integral](a: T, b: T) -> ?T = "janus::checked::add"
+extern func checked_sub[T: Integral](a: T, b: T) -> ?T = "janus::checked::subtract"
+extern func checked_mul[T: Integral](a: T, b: T) -> ?T = "janus::checked::multiply"
+extern func checked_div[T: Integral](a: T, b: T) -> ?T = "janus::checked::divide"
+extern func checked_rem[T: Integral](a: T, b: T) -> ?T = "janus::checked::remainder"
+extern func checked_pow[T: Integral](a: T, n: i64) -> ?T = "janus::checked::power"
+extern func checked_neg[T: Integral](a: T) -> ?T = "janus::checked::negate"
+extern func checked_abs[T: Integral](a: T) -> ?T = "janus::checked::abs"
+extern func saturating_add[T: Integral](a: T, b: T) -> T = "janus::saturating::add"
+extern func saturating_sub[T: Integral](a: T, b: T) -> T = "janus::saturating::subtract"
+extern func saturating_mul[T: Integral](a: T, b: T) -> T = "janus::saturating::multiply"
+extern func saturating_div[T: Integral](a: T, b: T) -> T = "janus::saturating::divide"
+extern func saturating_pow[T: Integral](a: T, n: i64) -> T = "janus::saturating::power"
+extern func wrapping_add[T: Integral](a: T, b: T) -> T = "janus::wrapping::add"
+extern func wrapping_sub[T: Integral](a: T, b: T) -> T = "janus::wrapping::subtract"
+extern func wrapping_mul[T: Integral](a: T, b: T) -> T = "janus::wrapping::multiply"
+extern func wrapping_div[T: Integral](a: T, b: T) -> T = "janus::wrapping::divide"
+extern func wrapping_rem[T: Integral](a: T, b: T) -> T = "janus::wrapping::remainder"
+extern func wrapping_pow[T: Integral](a: T, n: i64) -> T = "janus::wrapping::power"
+extern func wrapping_neg[T: Integral](a: T) -> T = "janus::wrapping::negate"
+extern func clamp[T: Ord](value: T, low: T, high: T) -> T = "janus::numeric::clamp"
+extern func is_nan(x: f64) -> bool = "janus::numeric::is_nan"
+extern func is_infinite(x: f64) -> bool = "janus::numeric::is_infinite"
+extern func is_finite(x: f64) -> bool = "janus::numeric::is_finite"
+)JANUS";
+}
+
 } // namespace janus::semantics

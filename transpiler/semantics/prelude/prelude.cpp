@@ -15,8 +15,7 @@ namespace {
 // Spans of the prelude must not look like places in the user's files.
 constexpr std::uint32_t prelude_file = std::numeric_limits<std::uint32_t>::max() - 1;
 
-void declare_part(Environment& environment, Declarations& declarations, std::string name,
-                  std::string_view text)
+ast::Module const& parse_part(Environment& environment, std::string name, std::string_view text)
 {
     diagnostics::Diagnostics problems;
     source::SourceFile const& file = environment.program.prelude_sources.emplace_back(
@@ -28,8 +27,14 @@ void declare_part(Environment& environment, Declarations& declarations, std::str
             throw std::logic_error("the prelude does not parse at line " +
                                    std::to_string(file.position(problem.span.begin).line) + ": " +
                                    problem.message);
+    return environment.program.prelude_syntax.back();
+}
+
+void declare_part(Environment& environment, Declarations& declarations, std::string name,
+                  std::string_view text)
+{
     declare_module(environment, declarations, environment.prelude,
-                   environment.program.prelude_syntax.back(), false, false);
+                   parse_part(environment, std::move(name), text), false, false);
 }
 
 } // namespace
@@ -38,10 +43,12 @@ void declare_prelude(Environment& environment, Declarations& declarations)
 {
     declare_part(environment, declarations, "prelude types", prelude_types());
     declare_part(environment, declarations, "prelude values", prelude_values());
+    declare_part(environment, declarations, "prelude collections", prelude_collections());
     declare_part(environment, declarations, "prelude functions", prelude_functions());
     declare_part(environment, declarations, "prelude actors", prelude_actors());
     declare_part(environment, declarations, "prelude numbers", prelude_numbers());
     declare_part(environment, declarations, "prelude durations", prelude_durations());
+    declare_part(environment, declarations, "prelude arithmetic", prelude_arithmetic());
     declare_part(environment, declarations, "prelude C style", prelude_c_style());
     declare_part(environment, declarations, "prelude C style handles", prelude_c_style_handles());
     declare_part(environment, declarations, "prelude files", prelude_files());
@@ -51,6 +58,11 @@ void declare_prelude(Environment& environment, Declarations& declarations)
     declare_part(environment, declarations, "prelude encodings", prelude_encodings());
     find_builtins(environment);
     resolve_signatures(environment, declarations);
+    add_shared_methods(environment,
+                       parse_part(environment, "prelude shared methods", prelude_shared_methods()));
+    // These bounds stand for no methods, so a program could do nothing with them.
+    environment.prelude.names.erase("Iterable");
+    environment.prelude.names.erase("Comparison");
 }
 
 void find_builtins(Environment& environment)
@@ -66,6 +78,8 @@ void find_builtins(Environment& environment)
     builtins.hash_map = structure("HashMap");
     builtins.set = structure("Set");
     builtins.deque = structure("Deque");
+    builtins.sorted_map = structure("SortedMap");
+    builtins.priority_queue = structure("PriorityQueue");
     builtins.option = structure("Option");
     builtins.result = structure("Result");
     builtins.reply = structure("Reply");
@@ -93,6 +107,9 @@ void find_builtins(Environment& environment)
     builtins.hash = trait("Hash");
     builtins.numeric = trait("Numeric");
     builtins.summable = trait("Summable");
+    builtins.integral = trait("Integral");
+    builtins.iterable = trait("Iterable");
+    builtins.comparison = trait("Comparison");
     builtins.display = trait("Display");
     builtins.show = trait("Show");
     builtins.clone = trait("Clone");

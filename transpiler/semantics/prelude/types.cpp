@@ -10,9 +10,13 @@ trait Ord: Eq { func compare(self, other: Self) -> i64 }
 trait Hash: Eq { @derived func hash(self) -> i64 }
 trait Numeric: Ord {}
 trait Summable {}
+trait Integral: Numeric {}
 trait Display { @derived func to_string(self) -> String }
 trait Show { @derived func to_string(self) -> String }
 trait Clone {}
+// Programs cannot name these two: a collection or an option of T, and `bool` or `i64`.
+trait Iterable[T] {}
+trait Comparison {}
 
 error AskError {
     Timeout, ActorDead, ActorCrashed, Restarting { after_ms: i64 }, Unhandled, NoReply,

@@ -40,6 +40,11 @@ struct String {
     func trim_end(self) -> String
     @cpp("trim_end") func trimEnd(self) -> String
     func split(self, separator: String) -> [String]
+    @yields func splitn(self, count: i64, separator: String) -> [String]
+    @yields func split_once(self, separator: String) -> ?(String, String)
+    @yields func rsplit_once(self, separator: String) -> ?(String, String)
+    @yields func strip_prefix(self, prefix: String) -> ?String
+    @yields func strip_suffix(self, suffix: String) -> ?String
     func lines(self) -> [String]
     func words(self) -> [String]
     func replace(self, text: String, by: String) -> String
@@ -70,13 +75,25 @@ struct Bytes {
     @changes func append(self, tail: Bytes)
     @changes func clear(self)
     func to_string(self) -> String
-    func to_list(self) -> [u8]
 }
 
 @cpp("janus::Timestamp")
 struct Timestamp {
+    @cpp("from_milliseconds") func from_millis(count: i64) -> Timestamp
+    func from_seconds(count: i64) -> Timestamp
+    func from_date(year: i64, month: i64, day: i64, hour: i64 = 0, minute: i64 = 0,
+                   second: i64 = 0) -> ?Timestamp
     @property func millis(self) -> i64
     @property func seconds(self) -> i64
+    @yields @property func year(self) -> i64
+    @yields @property func month(self) -> i64
+    @yields @property func day(self) -> i64
+    @yields @property func weekday(self) -> i64
+    @yields @property func day_of_year(self) -> i64
+    @yields @property func hour(self) -> i64
+    @yields @property func minute(self) -> i64
+    @yields @property func second(self) -> i64
+    @yields @property func millisecond(self) -> i64
 }
 
 @cpp("janus::Duration")
@@ -98,145 +115,6 @@ struct Arena {
     func deinit(self)
 }
 
-@cpp("janus::List")
-struct List[T] {
-    func new() -> [T]
-    func init() -> [T]
-    @cpp("with_allocator") func init(allocator: Allocator) -> [T]
-    @property func len(self) -> i64
-    @property func length(self) -> i64
-    @property func is_empty(self) -> bool
-    @changes func push(self, value: T)
-    @changes @cpp("push") func append(self, value: T)
-    @changes @cpp("push") func add(self, value: T)
-    @changes func pop(self) -> ?T
-    @changes func insert(self, index: i64, value: T)
-    @changes func remove(self, index: i64) -> T
-    @changes func clear(self)
-    @changes func extend(self, more: [T])
-    @changes func sort(self) where T: Ord
-    @changes func reverse(self)
-    @waitable @changes func sort_by(self, less: fn(T, T) -> bool)
-    @changes func sort_desc_by_msb(self) where T: Numeric
-    func get(self, index: i64) -> ?T
-    func slice(self, start: i64, stop: i64) -> [T]
-    func contains(self, value: T) -> bool where T: Eq
-    func index_of(self, value: T) -> ?i64 where T: Eq
-    @property func first(self) -> ?T
-    @property func last(self) -> ?T
-    func sorted(self) -> [T] where T: Ord
-    @waitable func sorted_by(self, less: fn(T, T) -> bool) -> [T]
-    func reversed(self) -> [T]
-    @waitable func map[U](self, f: fn(T) -> U) -> [U]
-    @waitable func filter(self, f: fn(T) -> bool) -> [T]
-    @waitable func fold[A](self, start: A, f: fn(A, T) -> A) -> A
-    @waitable @cpp("fold") func reduce[A](self, start: A, f: fn(A, T) -> A) -> A
-    @waitable func any(self, f: fn(T) -> bool) -> bool
-    @waitable func all(self, f: fn(T) -> bool) -> bool
-    @waitable func find(self, f: fn(T) -> bool) -> ?T
-    @waitable func each(self, f: fn(T) -> void)
-    func sum(self) -> T where T: Summable
-    func min(self) -> ?T where T: Ord
-    func max(self) -> ?T where T: Ord
-    func join(self, separator: String) -> String
-    func enumerate(self) -> [(i64, T)]
-    func zip[U](self, other: [U]) -> [(T, U)]
-    func take(self, count: i64) -> [T]
-    func skip(self, count: i64) -> [T]
-    func step_by(self, count: i64) -> [T]
-    func copy(self) -> [T]
-    @cpp("copy") func to_list(self) -> [T]
-}
-
-@cpp("janus::Range")
-struct Range[T: Numeric] {
-    @property func len(self) -> i64
-    @property func is_empty(self) -> bool
-    func contains(self, value: T) -> bool
-    func to_list(self) -> [T]
-    @waitable func map[U](self, f: fn(T) -> U) -> [U]
-    @waitable func filter(self, f: fn(T) -> bool) -> [T]
-    @waitable func fold[A](self, start: A, f: fn(A, T) -> A) -> A
-    @waitable @cpp("fold") func reduce[A](self, start: A, f: fn(A, T) -> A) -> A
-    @waitable func any(self, f: fn(T) -> bool) -> bool
-    @waitable func all(self, f: fn(T) -> bool) -> bool
-    @waitable func find(self, f: fn(T) -> bool) -> ?T
-    @waitable func each(self, f: fn(T) -> void)
-    func sum(self) -> T
-    func take(self, count: i64) -> [T]
-    func skip(self, count: i64) -> [T]
-    func reversed(self) -> [T]
-    func enumerate(self) -> [(i64, T)]
-}
-
-@cpp("janus::Iter")
-struct Iter[T] {
-    func next(self) -> ?T
-    func map[U](self, f: fn(T) -> U) -> Iter[U]
-    func filter(self, f: fn(T) -> bool) -> Iter[T]
-    func take(self, count: i64) -> Iter[T]
-    func skip(self, count: i64) -> Iter[T]
-    func enumerate(self) -> Iter[(i64, T)]
-    @waitable func fold[A](self, start: A, f: fn(A, T) -> A) -> A
-    @waitable @cpp("fold") func reduce[A](self, start: A, f: fn(A, T) -> A) -> A
-    @waitable func each(self, f: fn(T) -> void)
-    @waitable func find(self, f: fn(T) -> bool) -> ?T
-    @waitable func any(self, f: fn(T) -> bool) -> bool
-    @waitable func all(self, f: fn(T) -> bool) -> bool
-    func sum(self) -> T where T: Summable
-    func count(self) -> i64
-    func to_list(self) -> [T]
-    @cpp("to_list") func collect(self) -> [T]
-}
-
-@cpp("janus::HashMap")
-struct HashMap[K: Hash, V] {
-    func new() -> HashMap[K, V]
-    func init() -> HashMap[K, V]
-    @cpp("with_allocator") func init(allocator: Allocator) -> HashMap[K, V]
-    @property func len(self) -> i64
-    @property func is_empty(self) -> bool
-    @changes func set(self, key: K, value: V)
-    @changes @cpp("set") func put(self, key: K, value: V)
-    @changes @cpp("set") func insert(self, key: K, value: V)
-    func get(self, key: K) -> ?V
-    @changes func extend(self, more: HashMap[K, V])
-    func get_or(self, key: K, otherwise: V) -> V
-    @changes func remove(self, key: K) -> ?V
-    func contains(self, key: K) -> bool
-    @cpp("contains") func has(self, key: K) -> bool
-    @cpp("contains") func contains_key(self, key: K) -> bool
-    func keys(self) -> [K]
-    func values(self) -> [V]
-    func entries(self) -> [(K, V)]
-    func range(self, low: K, high: K) -> [(K, V)] where K: Ord
-    @waitable func each(self, f: fn(K, V) -> void)
-    @changes func clear(self)
-}
-
-@cpp("janus::Set")
-struct Set[T: Hash] {
-    func new() -> Set[T]
-    func init() -> Set[T]
-    @cpp("with_allocator") func init(allocator: Allocator) -> Set[T]
-    @property func len(self) -> i64
-    @property func is_empty(self) -> bool
-    @changes func insert(self, value: T) -> bool
-    @changes @cpp("insert") func add(self, value: T) -> bool
-    @changes func remove(self, value: T) -> bool
-    func contains(self, value: T) -> bool
-    @cpp("contains") func has(self, value: T) -> bool
-    @cpp("union_with") func union(self, other: Set[T]) -> Set[T]
-    func intersect(self, other: Set[T]) -> Set[T]
-    @cpp("intersect") func intersection(self, other: Set[T]) -> Set[T]
-    func difference(self, other: Set[T]) -> Set[T]
-    func is_subset(self, other: Set[T]) -> bool
-    @waitable func filter(self, f: fn(T) -> bool) -> Set[T]
-    @waitable func each(self, f: fn(T) -> void)
-    func to_list(self) -> [T]
-    @changes func clear(self)
-}
-
 @cpp("janus::Option")
 struct Option[T] {
     func unwrap(self) -> T
@@ -246,6 +124,14 @@ struct Option[T] {
     @waitable func map[U](self, f: fn(T) -> U) -> ?U
     @waitable func and_then[U](self, f: fn(T) -> ?U) -> ?U
     @waitable func filter(self, f: fn(T) -> bool) -> ?T
+    @yields func expect(self, message: String) -> T
+    @yields @waitable func unwrap_or_else(self, f: fn() -> T) -> T
+    @yields @waitable func or_else(self, f: fn() -> ?T) -> ?T
+    @yields @waitable func is_some_and(self, f: fn(T) -> bool) -> bool
+    @yields func ok_or[E](self, error: E) -> Result[T, E]
+    @yields @waitable func ok_or_else[E](self, f: fn() -> E) -> Result[T, E]
+    @yields func flatten[U](self: Option[Option[U]]) -> ?U
+    @yields @changes func take(self) -> ?T
 }
 
 @cpp("janus::Result")
@@ -255,31 +141,17 @@ struct Result[T, E] {
     func unwrap(self) -> T
     func unwrap_or(self, otherwise: T) -> T
     func error(self) -> E
-}
-
-@cpp("janus::Deque")
-struct Deque[T] {
-    func new() -> Deque[T]
-    func init() -> Deque[T]
-    @cpp("with_allocator") func init(allocator: Allocator) -> Deque[T]
-    @property func len(self) -> i64
-    @property func is_empty(self) -> bool
-    @changes func push_back(self, value: T)
-    @changes func push_front(self, value: T)
-    @changes func pop_back(self) -> ?T
-    @changes func pop_front(self) -> ?T
-    @changes func push(self, value: T)
-    @changes func pop(self) -> ?T
-    @changes func enqueue(self, value: T)
-    @changes func dequeue(self) -> ?T
-    @property func front(self) -> ?T
-    @property func back(self) -> ?T
-    func peek(self) -> ?T
-    func get(self, index: i64) -> ?T
-    func contains(self, value: T) -> bool where T: Eq
-    func to_list(self) -> [T]
-    @waitable func each(self, f: fn(T) -> void)
-    @changes func clear(self)
+    @yields @cpp("error") func unwrap_err(self) -> E
+    @yields func expect(self, message: String) -> T
+    @yields @waitable func unwrap_or_else(self, f: fn(E) -> T) -> T
+    @yields func ok(self) -> ?T
+    @yields func err(self) -> ?E
+    @yields @waitable func is_ok_and(self, f: fn(T) -> bool) -> bool
+    @yields @waitable func map[U](self, f: fn(T) -> U) -> Result[U, E]
+    @yields @waitable func map_err[F](self, f: fn(E) -> F) -> Result[T, F]
+    @yields @waitable func and_then[U](self, f: fn(T) -> Result[U, E]) -> Result[U, E]
+    @yields @waitable func or_else[F](self, f: fn(E) -> Result[T, F]) -> Result[T, F]
+    @yields func flatten[U](self: Result[Result[U, E], E]) -> Result[U, E]
 }
 )JANUS";
 }

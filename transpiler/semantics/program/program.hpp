@@ -126,6 +126,7 @@ struct Function : Entity {
     Trait const* implements = nullptr; // a method of an impl of this trait
     bool error_matters = true;         // W0008 says that nobody looks at it
     bool property = false;             // builtin: may be read without parentheses
+    bool yields = false;               // builtin: a program's function of this name wins over it
     bool uses_variables = false;       // of modules, or calls what does
     bool named = false;                // something calls it, or passes it on
     bool task_body = false;            // a `spawn do`: an error that escapes is the task's failure
@@ -139,6 +140,20 @@ struct Function : Entity {
 inline bool is_flags(TypeRef type)
 {
     return type->kind == TypeKind::variants && type->variants->kind == VariantsKind::flags;
+}
+
+/// Returns whether the type is a `HashMap` or a `SortedMap`.
+inline bool is_map(TypeRef type)
+{
+    return type->kind == TypeKind::structure && type->structure->builtin &&
+           (type->structure->name == "HashMap" || type->structure->name == "SortedMap");
+}
+
+/// Returns whether the type is an `Iter`, whose adapters run their functions later.
+inline bool is_iterator(TypeRef type)
+{
+    return type->kind == TypeKind::structure && type->structure->builtin &&
+           type->structure->name == "Iter";
 }
 
 /// The parameter is `&mut`.

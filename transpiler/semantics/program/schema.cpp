@@ -86,9 +86,9 @@ public:
 private:
     static std::string of_library(std::string_view name, Texts const& parts)
     {
-        if (name == "HashMap")
+        if (name == "HashMap" || name == "SortedMap")
             return formed("map", {formed("tuple", parts)});
-        if (name == "List" || name == "Deque" || name == "Set")
+        if (name == "List" || name == "Deque" || name == "PriorityQueue" || name == "Set")
             return formed(name == "Set" ? "set" : "list", parts);
         return name == "JsonValue" ? R"(["struct", ["json", "String"]])" : json_string(name);
     }

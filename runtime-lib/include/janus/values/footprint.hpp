@@ -28,7 +28,7 @@ template <class T> std::size_t footprint(T const& value)
         return value ? footprint(*value) : 0;
     } else if constexpr (BoxShape<T>) {
         return value ? sizeof(*value) + footprint(*value) : 0;
-    } else if constexpr (ListShape<T> || DequeShape<T> || SetShape<T> || MapShape<T>) {
+    } else if constexpr (ListLike<T> || SetShape<T> || MapShape<T>) {
         using Element = typename T::value_type;
         auto const length = static_cast<std::size_t>(value.len());
         std::size_t bytes = length * sizeof(Element);

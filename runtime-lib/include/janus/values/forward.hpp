@@ -16,11 +16,16 @@ struct Unit;
 
 template <class T> class Box;
 template <class T> class Deque;
+template <class T> class Iter;
 template <class T> class List;
 template <class T> class Option;
+template <class T> class PriorityQueue;
 template <class T> class Set;
 template <class T> class Slice;
+template <class T> class Task;
+template <class E> struct Failure;
 template <class K, class V> class HashMap;
+template <class K, class V> class SortedMap;
 template <class T, class Tag> class Unique;
 template <class T, class E = AskError> class Result;
 template <class Signature> class Function;

@@ -1,73 +1,51 @@
 #pragma once
 // Fused: `xs.map(f).filter(g).sum()` as one loop, without the lists in between. Each element goes
-// through all steps before the next one. A view for one expression.
+// through all steps before the next one. A view for one expression, whose functions do not wait.
 
 #include <cstdint>
-#include <source_location>
-#include <type_traits>
 #include <utility>
 
 #include <janus/list.hpp>
+#include <janus/values/sequence.hpp>
 
 namespace janus {
 
-// `Feed` calls a function with each T.
-template <class T, class Feed> class Fused {
+// `Feed` does what `Sequence::feed` does.
+template <class T, class Feed> class Fused : public Sequence<Fused<T, Feed>, T> {
 public:
-    explicit Fused(Feed feed) : feed_(std::move(feed)) {}
+    explicit Fused(Feed source) : feed_(std::move(source)) {}
 
-    template <class F> auto map(F const& function) const
+    std::int64_t len() const { return this->count(); }
+
+    template <class Sink> bool feed(Sink const& sink) const { return feed_(sink); }
+    /// Replaces `Sequence::adapt`: what a step produces goes straight to the next step.
+    template <class Out, bool = false, class F, class Step> auto adapt(F function, Step step) const
     {
-        return then<detail::ValueOf<F const&, T const&>>([&](auto const& next) {
-            feed_([&](T const& element) { next(detail::value_of(function, element)); });
-        });
-    }
-    template <class F> auto filter(F const& keep) const
-    {
-        return then<T>([&](auto const& next) {
-            feed_([&](T const& element) {
-                if (keep(element)) {
-                    next(element);
-                }
+        using U = typename Out::value_type;
+        auto source = [input = feed_, function, step](auto const& sink) {
+            return input([&](T const& element) {
+                Output<U, decltype(sink)> out{sink};
+                return step(out, element, detail::value_of(function, element)) && out.wants_more;
             });
-        });
-    }
-
-    template <class A, class F> A fold(A total, F const& function) const
-    {
-        feed_([&](T const& element) { total = function(std::move(total), element); });
-        return total;
-    }
-    T sum(std::source_location where = std::source_location::current()) const
-    {
-        return fold(T{}, [where](T total, T element) { return janus::add(total, element, where); });
-    }
-    std::int64_t len() const
-    {
-        return fold(std::int64_t{0}, [](std::int64_t seen, T const&) { return seen + 1; });
-    }
-    std::int64_t count() const { return len(); }
-    List<T> to_list() const
-    {
-        List<T> made;
-        feed_([&made](T const& element) { made.push(element); });
-        return made;
+        };
+        return Fused<U, decltype(source)>(std::move(source));
     }
 
 private:
-    template <class U, class Next> static auto then(Next next) { return Fused<U, Next>(next); }
+    template <class U, class Sink> struct Output {
+        Sink sink;
+        bool wants_more = true;
+
+        void push(U const& element) { wants_more = wants_more && sink(element); }
+    };
 
     Feed feed_;
 };
 
 template <class Items> auto fused(Items const& items)
 {
-    auto feed = [&items](auto const& next) {
-        for (auto const& element : items) {
-            next(element);
-        }
-    };
-    return Fused<std::remove_cvref_t<decltype(*items.begin())>, decltype(feed)>(feed);
+    auto source = [&items](auto const& sink) { return items.feed(sink); };
+    return Fused<typename Items::value_type, decltype(source)>(source);
 }
 
 } // namespace janus

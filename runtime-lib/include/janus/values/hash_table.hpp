@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <stdexcept>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -14,6 +15,14 @@
 #include <janus/values/journal.hpp>
 
 namespace janus::detail {
+
+// The two ways to find the key of an entry: a set's entry is its key, and a map's begins with it.
+struct Itself {
+    template <class T> T const& operator()(T const& entry) const { return entry; }
+};
+struct FirstOfTuple {
+    template <class T> auto const& operator()(T const& entry) const { return std::get<0>(entry); }
+};
 
 template <class Entry, class KeyOf> class HashTable {
 public:
@@ -31,12 +40,15 @@ public:
         std::size_t const at = position(key, static_cast<std::uint32_t>(hash_of(key)));
         return at == missing ? nullptr : &*slots_[at].entry;
     }
-    // There is such an entry, and it may be changed.
-    template <class Key> Entry& change(Key const& key)
+    // Returns the entry with that key for changing it, or null.
+    template <class Key> Entry* change(Key const& key)
     {
-        Slot& slot = slots_[position(key, static_cast<std::uint32_t>(hash_of(key)))];
-        journal_.note(slot.number);
-        return *slot.entry;
+        std::size_t const at = position(key, static_cast<std::uint32_t>(hash_of(key)));
+        if (at == missing) {
+            return nullptr;
+        }
+        journal_.note(slots_[at].number);
+        return &*slots_[at].entry;
     }
 
     // The entry with that key and whether it is new, in which case `make()` built it.

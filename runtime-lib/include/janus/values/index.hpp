@@ -28,6 +28,14 @@ struct Index {
         }
         return static_cast<std::size_t>(value);
     }
+    /// Returns the value as a size or a step for `method`. Panics with P001 if it is less than 1.
+    constexpr std::int64_t at_least_one(char const* method) const
+    {
+        if (value < 1) [[unlikely]] {
+            detail::panic_less_than_one(method, value, where);
+        }
+        return value;
+    }
 };
 
 namespace detail {

@@ -1,28 +1,21 @@
 #pragma once
-// Iter<T>: Janus's lazy sequences, `iter.from(xs)`. `map`, `filter`, `take` and `skip` do nothing
-// until an element is asked for. A handle: copies go through the same elements, each of which comes
-// once. Belongs to one actor.
+// Iter<T>: Janus's lazy sequences, `xs.iter()`. The adapters of Sequence that produce elements do
+// nothing until an element is asked for, so their functions must not wait. A handle: copies go
+// through the same elements, each of which comes once. Belongs to one actor.
 
-#include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <source_location>
-#include <tuple>
-#include <type_traits>
 #include <utility>
 
 #include <janus/list.hpp>
 #include <janus/option.hpp>
 #include <janus/string.hpp>
-#include <janus/values/checked.hpp>
-#include <janus/values/unit.hpp>
+#include <janus/values/sequence.hpp>
 
 namespace janus {
 
-template <class T> class Iter {
+template <class T> class Iter : public Sequence<Iter<T>, T> {
 public:
-    using value_type = T;
-
     // Something elements come from.
     class Source {
     public:
@@ -35,109 +28,59 @@ public:
 
     Iter() = default;
     explicit Iter(std::shared_ptr<Source> source) : source_(std::move(source)) {}
+    /// Returns an iterator over the elements that a collection has now.
+    template <class Items> static Iter over(Items const& items)
+    {
+        return calling([cursor = detail::cursor_of(items)]() mutable { return cursor.next(); });
+    }
+    static Iter over(Iter const& items) { return items; }
 
-    Option<T> next() const { return source_ ? source_->next() : Option<T>(); }
+    Option<T> next() const
+    {
+        // An adapter's function may assign to the variable that holds this iterator.
+        return source_ ? Iter(*this).pull() : Option<T>();
+    }
 
-    template <class F> auto map(F function) const
+    template <class Items> Iter chain(Items const& other) const
     {
-        using U = detail::ValueOf<F&, T const&>;
-        return made<U>([from = *this, function]() mutable -> Option<U> {
-            Option<T> const element = from.next();
-            return element.is_some() ? Option<U>(detail::value_of(function, *element))
-                                     : Option<U>();
-        });
+        return Iter<Iter>::over(List<Iter>{*this, over(other)}).flatten();
     }
-    template <class F> Iter filter(F keep) const
+
+    /// Replaces `Sequence::adapt`: runs the steps only as far as is needed for the next element.
+    template <class Out, bool = false, class F, class Step> auto adapt(F function, Step step) const
     {
-        return made<T>([from = *this, keep]() mutable {
-            Option<T> element = from.next();
-            while (element.is_some() && !keep(*element)) {
-                element = from.next();
+        using U = typename Out::value_type;
+        auto produce = [input = *this, function = std::move(function), step, rest = Iter<U>(),
+                        wants_more = true]() mutable {
+            if (rest.source_) {
+                if (Option<U> queued = rest.next()) {
+                    return queued;
+                }
             }
-            return element;
-        });
-    }
-    Iter take(std::int64_t count) const
-    {
-        return made<T>([from = *this, left = count]() mutable {
-            return left-- > 0 ? from.next() : Option<T>();
-        });
-    }
-    Iter skip(std::int64_t count) const
-    {
-        return made<T>([from = *this, left = count]() mutable {
-            for (; left > 0; --left) {
-                from.next();
+            while (wants_more) {
+                Option<T> const element = input.pull();
+                if (element.is_none()) {
+                    break;
+                }
+                typename Iter<U>::Output out{{}, rest};
+                wants_more = step(out, *element, detail::value_of(function, *element));
+                if (out.first.is_some()) {
+                    return Option<U>(*std::move(out.first));
+                }
             }
-            return from.next();
-        });
-    }
-    auto enumerate() const
-    {
-        using Pair = std::tuple<std::int64_t, T>;
-        return made<Pair>([from = *this, index = std::int64_t{0}]() mutable -> Option<Pair> {
-            Option<T> element = from.next();
-            return element.is_some() ? Option<Pair>(Pair(index++, *std::move(element)))
-                                     : Option<Pair>();
-        });
-    }
-    template <class A, class F> A fold(A accumulated, F&& function) const
-    {
-        for (Option<T> element = next(); element.is_some(); element = next()) {
-            accumulated = function(std::move(accumulated), *element);
-        }
-        return accumulated;
-    }
-    template <class F> void each(F&& function) const
-    {
-        for (Option<T> element = next(); element.is_some(); element = next()) {
-            function(*element);
-        }
-    }
-    template <class F> Option<T> find(F&& wanted) const
-    {
-        Option<T> element = next();
-        while (element.is_some() && !wanted(*element)) {
-            element = next();
-        }
-        return element;
-    }
-    template <class F> bool any(F&& holds) const { return find(holds).is_some(); }
-    template <class F> bool all(F&& holds) const
-    {
-        return !any([&holds](T const& element) { return !holds(element); });
-    }
-    T sum(std::source_location where = std::source_location::current()) const
-    {
-        T total{};
-        for (Option<T> element = next(); element.is_some(); element = next()) {
-            total = janus::add(total, *element, where);
-        }
-        return total;
-    }
-    std::int64_t count() const
-    {
-        std::int64_t number = 0;
-        while (next().is_some()) {
-            ++number;
-        }
-        return number;
-    }
-    List<T> to_list() const
-    {
-        List<T> elements;
-        each([&elements](T const& element) { elements.push(element); });
-        return elements;
+            return Option<U>();
+        };
+        return Iter<U>::calling(std::move(produce));
     }
 
     struct End {};
     class Position {
     public:
-        explicit Position(Iter from) : from_(std::move(from)), element_(from_.next()) {}
+        explicit Position(Iter from) : from_(std::move(from)), element_(from_.pull()) {}
         T const& operator*() const { return *element_; }
         Position& operator++()
         {
-            element_ = from_.next();
+            element_ = from_.pull();
             return *this;
         }
         friend bool operator==(Position const& at, End) { return at.element_.is_none(); }
@@ -153,47 +96,47 @@ public:
     friend bool operator==(Iter const& a, Iter const& b) { return a.source_ == b.source_; }
 
 private:
-    // A source that calls a function.
-    template <class U, class Next> static Iter<U> made(Next next)
+    template <class> friend class Iter;
+
+    // Does what `next` does, for a handle that the program cannot reach.
+    Option<T> pull() const { return source_ ? source_->next() : Option<T>(); }
+
+    // What one step of an adapter has produced: at most one element, or an iterator.
+    struct Output {
+        Option<T> first;
+        Iter& rest;
+
+        void push(T element) { first.emplace(std::move(element)); }
+        template <class Items> void push_lazily(Items const& items)
+        {
+            rest = over(items);
+            first = rest.next();
+        }
+    };
+
+    // Returns an iterator whose elements come from calls of `produce`.
+    template <class Produce> static Iter calling(Produce produce)
     {
-        class Calling final : public Iter<U>::Source {
+        class Calling final : public Source {
         public:
-            explicit Calling(Next from) : next_(std::move(from)) {}
-            Option<U> next() override { return next_(); }
+            explicit Calling(Produce from) : produce_(std::move(from)) {}
+            Option<T> next() override { return produce_(); }
 
         private:
-            Next next_;
+            Produce produce_;
         };
-        return Iter<U>(std::make_shared<Calling>(std::move(next)));
+        return Iter(std::make_shared<Calling>(std::move(produce)));
     }
 
     std::shared_ptr<Source> source_;
 };
 
-// The elements a list, set, deque, map or range has now.
+// The functions of `std.iter`, which begin with any collection.
+
 template <class Items> auto iter_from(Items const& items)
 {
-    using T = std::remove_cvref_t<decltype(*items.begin())>;
-    class Held final : public Iter<T>::Source {
-    public:
-        explicit Held(Items const& from) : items_(from), at_(std::as_const(items_).begin()) {}
-        Option<T> next() override
-        {
-            if (at_ == std::as_const(items_).end()) {
-                return none;
-            }
-            Option<T> element(*at_);
-            ++at_;
-            return element;
-        }
-
-    private:
-        Items items_;
-        decltype(std::as_const(items_).begin()) at_;
-    };
-    return Iter<T>(std::make_shared<Held>(items));
+    return Iter<typename Items::value_type>::over(items);
 }
-
 template <class Items, class F> auto iter_map(Items const& items, F function)
 {
     return iter_from(items).map(std::move(function));

@@ -54,6 +54,9 @@ namespace detail {
 [[noreturn, gnu::cold]] void panic_count(long long count, std::source_location where);
 [[noreturn, gnu::cold]] void panic_slice(long long first, long long end, long long length,
                                          std::source_location where);
+[[noreturn, gnu::cold]] void panic_less_than_one(char const* method, long long value,
+                                                 std::source_location where);
+[[noreturn, gnu::cold]] void panic_length_changed(char const* method, std::source_location where);
 
 } // namespace detail
 

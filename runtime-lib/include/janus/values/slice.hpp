@@ -72,12 +72,25 @@ public:
         return made;
     }
     void sort() const { write(list().sorted()); }
-    template <class F> void sort_by(F order) const { write(list().sorted_by(std::move(order))); }
+    template <class F> auto sort_by(F order) const
+    {
+        return write_when_ready(list().sorted_by(std::move(order)));
+    }
+    template <class F> auto sort_by_key(F key_of) const
+    {
+        return write_when_ready(list().sorted_by_key(std::move(key_of)));
+    }
+    void swap(Index first, Index second) const { std::swap((*this)[first], (*this)[second]); }
     void reverse() const { write(list().reversed()); }
 
     friend bool operator==(Slice const& a, Slice const& b) { return a.list() == b.list(); }
 
 private:
+    template <class Sorting> auto write_when_ready(Sorting sorting) const
+    {
+        return detail::then(std::move(sorting),
+                            [slice = *this](List<T> const& sorted) { slice.write(sorted); });
+    }
     void write(List<T> const& elements) const
     {
         T* to = first_;
@@ -152,10 +165,32 @@ public:
 
     operator Slice<T>() const { return slice_; }
     void sort() const { slice_.sort(); }
-    template <class F> void sort_by(F order) const { slice_.sort_by(std::move(order)); }
+    template <class F> auto sort_by(F order) const
+    {
+        return written_back(slice_.list().sorted_by(std::move(order)));
+    }
+    template <class F> auto sort_by_key(F key_of) const
+    {
+        return written_back(slice_.list().sorted_by_key(std::move(key_of)));
+    }
+    void swap(Index first, Index second) const { slice_.swap(first, second); }
     void reverse() const { slice_.reverse(); }
 
 private:
+    // Writes to the array as well as to the slice, because a sort that waits outlives this object.
+    template <class Sorting> auto written_back(Sorting sorting) const
+    {
+        return detail::then(std::move(sorting),
+                            [array = array_, slice = slice_](List<T> const& sorted) {
+                                for (std::size_t at = 0; at < n; ++at) {
+                                    slice[at] = sorted[at];
+                                    if (array != nullptr) {
+                                        (*array)[at] = sorted[at];
+                                    }
+                                }
+                            });
+    }
+
     std::array<T, n>* array_ = nullptr;
     List<T> elements_;
     Slice<T> slice_;

@@ -215,7 +215,7 @@ template <class T> void write_text(std::string& out, T const& value, bool nested
         write_text(out, *value, nested);
     } else if constexpr (ResultShape<T>) {
         write_result(out, value);
-    } else if constexpr (ListShape<T> || SliceShape<T> || DequeShape<T> || ArrayShape<T>) {
+    } else if constexpr (ListLike<T> || SliceShape<T> || ArrayShape<T>) {
         write_elements(out, value, '[', ']');
     } else if constexpr (SetShape<T>) {
         write_elements(out, value, '{', '}');
@@ -270,11 +270,11 @@ template <class... Parts> String concat(Parts const&... parts)
     return String(out);
 }
 
-template <class T> String List<T>::join(String const& separator) const
+template <class Self, class T> String Sequence<Self, T>::join(String const& separator) const
 {
     std::string out;
     bool first = true;
-    for (T const& element : *this) {
+    for (T const& element : self()) {
         out += first ? std::string_view() : separator.view();
         first = false;
         detail::write_text(out, element, false);

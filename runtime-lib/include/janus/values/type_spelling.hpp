@@ -152,6 +152,20 @@ template <class K, class V> struct Spelled<HashMap<K, V>> {
         write_arguments<K, V>(out);
     }
 };
+template <class K, class V> struct Spelled<SortedMap<K, V>> {
+    static constexpr void write(SpellingBuffer& out)
+    {
+        out.add("SortedMap");
+        write_arguments<K, V>(out);
+    }
+};
+template <class T> struct Spelled<PriorityQueue<T>> {
+    static constexpr void write(SpellingBuffer& out)
+    {
+        out.add("PriorityQueue");
+        write_arguments<T>(out);
+    }
+};
 template <class M> struct Spelled<ActorRef<M>> {
     static constexpr void write(SpellingBuffer& out)
     {

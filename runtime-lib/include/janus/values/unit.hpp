@@ -20,6 +20,8 @@ struct Unit {
 
 namespace detail {
 
+template <class T> using UnitIfVoid = std::conditional_t<std::is_void_v<T>, Unit, T>;
+
 // Calls `function`; where that gives nothing, gives a Unit.
 template <class F, class... Arguments>
 constexpr decltype(auto) value_of(F&& function, Arguments&&... arguments)

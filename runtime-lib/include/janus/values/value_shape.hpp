@@ -33,13 +33,19 @@ concept BoxShape = is_instance<Box, T>;
 template <class T>
 concept UniqueShape = is_instance<Unique, T>;
 template <class T>
-concept MapShape = is_instance<HashMap, T>;
+concept MapShape = is_instance<HashMap, T> || is_instance<SortedMap, T>;
 template <class T>
 concept SetShape = is_instance<Set, T>;
 template <class T>
 concept DequeShape = is_instance<Deque, T>;
 template <class T>
 concept ListShape = is_instance<List, T>;
+// Collections that are printed, stored and sent as a list.
+template <class T>
+concept ListLike = ListShape<T> || DequeShape<T> || is_instance<PriorityQueue, T>;
+// Collections that put their elements in order, whatever the order in which they are added.
+template <class T>
+concept OrderedShape = is_instance<SortedMap, T> || is_instance<PriorityQueue, T>;
 template <class T>
 concept SliceShape = is_instance<Slice, T>;
 template <class T>

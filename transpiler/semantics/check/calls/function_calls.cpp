@@ -42,7 +42,7 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
     if (parameter.type->kind == TypeKind::dyn && function.kind != FunctionKind::builtin)
         return parts_.coercions.dynamic_argument(written, type);
     if (parameter.type->kind == TypeKind::function && !parameter.type->flag)
-        return function_argument(written, type);
+        return function_argument(function, written, type);
     bool const time = parameter.name == "timeout" || parameter.name == "milliseconds";
     Expr* value = time && !function.module ? parts_.expressions.check_time(written, true)
                                            : check_as(written, type);
@@ -50,10 +50,17 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
 }
 
 /// A function that waits may stand for a plain one here: the callee is then made once more for it.
-Expr* FunctionCalls::function_argument(ast::Expr const* written, TypeRef type)
+/// A method of the library also takes a function of a tuple's parts for a function of the tuple.
+Expr* FunctionCalls::function_argument(Function const& callee, ast::Expr const* written,
+                                       TypeRef type)
 {
+    bool const spreads = callee.kind == FunctionKind::builtin && callee.owner;
+    if (auto const* closure = ast::get_if<ast::Closure>(written); closure && spreads)
+        type = spread_to(type, closure->parameters.size());
     Expr* value = parts_.coercions.widen_function(check(written, type), type);
     TypeRef const given = resolve(value->type);
+    if (given->kind == TypeKind::function && spreads)
+        type = spread_to(type, given->arguments.size() - 1);
     if (given->kind != TypeKind::function || !given->flag)
         return coerce(value, type);
     std::vector<TypeRef> const parts{given->arguments.begin(), given->arguments.end()};
@@ -153,11 +160,10 @@ static bool changes_receiver(Environment& environment, Function& function)
 
 void FunctionCalls::settle_receiver(Function& function, CallArguments const& arguments)
 {
-    if (changes_receiver(environment_, function))
-        parts_.places.require_place(arguments.receiver, {function.name, function.span},
-                                    arguments.span);
-    else
-        parts_.places.note_receiver(function, arguments.receiver);
+    if (!changes_receiver(environment_, function))
+        return parts_.places.note_receiver(function, arguments.receiver);
+    parts_.places.require_place(arguments.receiver, {function.name, function.span}, arguments.span);
+    parts_.narrowing.forget_null_test(*arguments.receiver); // `option.take()` makes it null
 }
 
 } // namespace janus::semantics

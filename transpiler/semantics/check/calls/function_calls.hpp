@@ -4,6 +4,8 @@
 #include "semantics/check/body/part.hpp"
 #include "semantics/program/substitute.hpp"
 
+#include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -35,11 +37,29 @@ public:
 
 private:
     Expr* argument(Function const&, Local const& parameter, ast::Expr const* written, TypeRef);
-    Expr* function_argument(ast::Expr const* written, TypeRef type);
+    Expr* function_argument(Function const& callee, ast::Expr const* written, TypeRef type);
     void settle_receiver(Function& function, CallArguments const& arguments);
     Expr* misplaced(Function const& function, CallArguments const& arguments);
     void add_trait_arguments(Trait const& trait, TypeRef type, Substitution& known, Span span);
     void infer_from_bounds(Function const& function, Substitution const& substitution);
+
+    /// A type that is not what a function of the library needs.
+    struct Misfit {
+        std::string wanted;
+        TypeRef found = nullptr;
+    };
+    /// Matches the receiver with the type that a method of the library has written for `self`.
+    void match_receiver(Function const& function, Substitution const& substitution,
+                        TypeRef receiver, Span span);
+    /// Infers the `T` of each bound `Iterable[T]`, as far as the collections' types are known.
+    std::optional<Misfit> infer_elements(Function const& function,
+                                         Substitution const& substitution);
+    /// Reports the misfit, and keeps the call's open type parameters from being reported as well.
+    void abandon(Function const& function, Substitution const& substitution, Misfit const& misfit,
+                 Span span);
+    /// Returns `fn(A, B) -> R` for `fn((A, B)) -> R` if the tuple has so many parts, and otherwise
+    /// the function type itself.
+    TypeRef spread_to(TypeRef function, std::size_t parameters);
 };
 
 } // namespace janus::semantics

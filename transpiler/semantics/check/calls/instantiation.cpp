@@ -41,6 +41,8 @@ Substitution FunctionCalls::instantiate(Function const& function, TypeRef owner,
         substitution[function.generics[at].type->number] = variable;
         variables.push_back(variable);
     }
+    if (owner && function.kind == FunctionKind::builtin && function.owner && !function.is_static)
+        match_receiver(function, substitution, owner, span);
     return substitution;
 }
 
@@ -59,6 +61,7 @@ void FunctionCalls::add_trait_arguments(Trait const& trait, TypeRef type, Substi
 /// `Box[i64]` implements `Container[i64]`, so with `[T, C: Container[T]]` the `T` is `i64`.
 void FunctionCalls::infer_from_bounds(Function const& function, Substitution const& substitution)
 {
+    infer_elements(function, substitution); // check_bounds reports what does not fit
     for (TypeParameter const& parameter : function.generics)
         for (TypeRef const bound : parameter.type->bounds) {
             if (bound->arguments.empty())
@@ -73,13 +76,18 @@ void FunctionCalls::infer_from_bounds(Function const& function, Substitution con
 void FunctionCalls::check_bounds(Function const& function, Substitution const& substitution,
                                  Span span)
 {
+    if (std::optional<Misfit> const misfit = infer_elements(function, substitution))
+        return abandon(function, substitution, *misfit, span);
     PendingBounds pending;
     auto add = [&](TypeParameter const& parameter, std::span<TypeRef const> bounds) {
-        auto const found = substitution.find(parameter.type->number);
+        // The `Item` of a shared method of the library may be any type, such as a map's `(K, V)`.
+        if (parameter.type->kind == TypeKind::parameter &&
+            !substitution.contains(parameter.type->number))
+            return;
         for (TypeRef const bound : bounds)
-            if (found != substitution.end())
-                pending.wanted.emplace_back(found->second,
-                                            substitute(environment_.types, bound, substitution));
+            pending.wanted.emplace_back(
+                substitute(environment_.types, parameter.type, substitution),
+                substitute(environment_.types, bound, substitution));
     };
     FunctionSyntax const& syntax = environment_.function_syntax[&function];
     for (auto const* parameters : {&function.generics, &syntax.outer_generics})

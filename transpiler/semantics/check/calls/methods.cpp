@@ -4,6 +4,8 @@
 #include "semantics/environment/dynamic_methods.hpp"
 #include "semantics/program/substitute.hpp"
 
+#include <algorithm>
+
 namespace janus::semantics {
 
 void Methods::check_unplaced(CallArguments const& arguments)
@@ -69,7 +71,7 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
     std::vector<Function*> methods =
         methods_of(environment_, type->open ? inference_.shown(type) : type, name.text);
     std::erase_if(methods, [](Function const* method) { return method->is_static; });
-    if (!methods.empty())
+    if (!methods.empty() && !is_overruled(*methods.front(), receiver, arguments))
         return call_one_of(methods, receiver, name, arguments, expected);
     if (Expr* made = value_method(receiver, name, arguments))
         return made;
@@ -88,6 +90,22 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
     return parts_.members.no_member(receiver, name);
 }
 
+/// Returns whether the call means something other than the library's method of that name: a
+/// function of the program, or the `take()` of the option that the receiver was narrowed from.
+bool Methods::is_overruled(Function const& method, Expr* receiver, CallArguments const& arguments)
+{
+    if (method.kind == FunctionKind::builtin && method.name == "take" &&
+        arguments.written.empty() && parts_.narrowing.as_declared(receiver) != receiver)
+        return true;
+    auto const is_meant = [&](Function const* function) {
+        std::vector<ast::Argument const*> placed;
+        return function->module &&
+               parts_.function_calls.place_arguments(*function, arguments, placed);
+    };
+    return method.yields &&
+           std::ranges::any_of(functions_taking(resolve(receiver->type), method.name), is_meant);
+}
+
 Expr* Methods::call_one_of(std::vector<Function*> const& methods, Expr* receiver, ast::Name name,
                            CallArguments const& arguments, TypeRef expected)
 {
@@ -103,10 +121,16 @@ Expr* Methods::call_one_of(std::vector<Function*> const& methods, Expr* receiver
 }
 
 /// Free functions called `name` whose first parameter takes such a value.
+/// The library's functions count only if the program has none that does.
 std::vector<Function*> Methods::functions_taking(TypeRef type, std::string_view name)
 {
+    std::vector<Function*> const own = functions_taking(type, body_.context.scope->find(name));
+    return own.empty() ? functions_taking(type, environment_.prelude.find_own(name)) : own;
+}
+
+std::vector<Function*> Methods::functions_taking(TypeRef type, Symbol const& symbol)
+{
     std::vector<Function*> fitting;
-    Symbol const symbol = body_.context.scope->find(name);
     if (symbol.kind != SymbolKind::functions)
         return fitting;
     for (Function* candidate : *symbol.functions) {

@@ -26,6 +26,8 @@ private:
     Expr* call_one_of(std::vector<Function*> const& methods, Expr* receiver, ast::Name name,
                       CallArguments const& arguments, TypeRef expected);
     std::vector<Function*> functions_taking(TypeRef type, std::string_view name);
+    std::vector<Function*> functions_taking(TypeRef type, Symbol const& symbol);
+    bool is_overruled(Function const& method, Expr* receiver, CallArguments const& arguments);
     Expr* not_dynamic(Function const& method, TypeRef type, ast::Name name);
     Expr* value_method(Expr* receiver, ast::Name name, CallArguments const& arguments);
     Expr* call_optional_member(ast::Call const& expression, ast::Member const& callee);

@@ -171,6 +171,9 @@ int Overloads::fits(Function const& function, CallArguments const& arguments)
         if (!placed[at])
             continue;
         TypeRef const wanted = resolve(function.parameters[at]->type);
+        // Overloads of a generic method of the library differ in the number of their parameters.
+        if (function.kind == FunctionKind::builtin && function.owner && wanted->open)
+            continue;
         ast::Expr const* value = placed[at]->value;
         int const part = fits_argument(function, wanted, value);
         bool const parameter = wanted->kind == TypeKind::parameter && !waits_for_type(value);

@@ -29,21 +29,10 @@ Stmt* Statements::while_(ast::While const& syntax)
 TypeRef Statements::iterated(Expr*& iterable, std::size_t)
 {
     TypeRef const type = resolve(iterable->type);
-    if (type->kind == TypeKind::range || type->kind == TypeKind::array ||
-        type->kind == TypeKind::slice)
+    if (TypeRef const element = element_type(environment_, type))
+        return element;
+    if (type->kind == TypeKind::structure && type->structure == environment_.builtins.channel)
         return type->arguments[0];
-    if (type->kind == TypeKind::structure) {
-        Struct const* structure = type->structure;
-        Builtins const& known = environment_.builtins;
-        if (structure == known.list || structure == known.set || structure == known.deque ||
-            structure == known.iter || structure == known.channel)
-            return type->arguments[0];
-        if (structure == known.hash_map)
-            return environment_.types.composite(TypeKind::tuple,
-                                                {type->arguments[0], type->arguments[1]});
-        if (structure == known.bytes)
-            return scalar(TypeKind::u8);
-    }
     if (type->kind == TypeKind::error)
         return type;
     Diagnostic problem{Code::S0005, iterable->span, show(type) + " cannot be iterated over"};

@@ -25,7 +25,7 @@ public:
     Expr* table(ast::Table const& literal, TypeRef expected);
 
 private:
-    Expr* table_part(ast::Expr const* written, TypeRef& key, TypeRef& value);
+    Expr* table_part(ast::Expr const* written, Struct* kind, TypeRef& key, TypeRef& value);
     Expr* spread_table(MapLiteral* table, std::vector<Spread> const& spreads);
 };
 

@@ -23,8 +23,8 @@ static std::optional<std::vector<ast::FieldInit>> as_fields(ast::Table const& li
 Expr* Literals::table(ast::Table const& literal, TypeRef expected)
 {
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
-    bool const map = wanted && wanted->kind == TypeKind::structure &&
-                     wanted->structure == environment_.builtins.hash_map;
+    bool const map = wanted && is_map(wanted);
+    Struct* const kind = map ? wanted->structure : environment_.builtins.hash_map;
     if (wanted && wanted->kind == TypeKind::structure && !wanted->structure->builtin)
         if (std::optional<std::vector<ast::FieldInit>> fields = as_fields(literal))
             return parts_.structs.construct(wanted, *fields, literal.span);
@@ -34,7 +34,7 @@ Expr* Literals::table(ast::Table const& literal, TypeRef expected)
     std::vector<Spread> spreads;
     for (ast::TableEntry const& entry : literal.entries) {
         if (!entry.key) {
-            spreads.push_back({entries.size(), table_part(entry.value, key, value)});
+            spreads.push_back({entries.size(), table_part(entry.value, kind, key, value)});
             continue;
         }
         Expr* made_key = nullptr;
@@ -55,25 +55,20 @@ Expr* Literals::table(ast::Table const& literal, TypeRef expected)
     }
     auto* made =
         node<MapLiteral>(ExprKind::map, literal.span,
-                         environment_.types.structure(
-                             environment_.builtins.hash_map,
-                             {key ? key : any(literal.span), value ? value : any(literal.span)}));
+                         environment_.types.structure(kind, {key ? key : any(literal.span),
+                                                             value ? value : any(literal.span)}));
     made->entries = list(entries);
     return spreads.empty() ? made : spread_table(made, spreads);
 }
 
 /// `..base` in a table: a map, whose types are those of the table.
-Expr* Literals::table_part(ast::Expr const* written, TypeRef& key, TypeRef& value)
+Expr* Literals::table_part(ast::Expr const* written, Struct* kind, TypeRef& key, TypeRef& value)
 {
     bool const known = key && value;
-    Expr* part =
-        known ? check_as(written,
-                         environment_.types.structure(environment_.builtins.hash_map, {key, value}))
-              : check(written);
+    Expr* part = known ? check_as(written, environment_.types.structure(kind, {key, value}))
+                       : check(written);
     TypeRef const type = resolve(part->type);
-    bool const is_map =
-        type->kind == TypeKind::structure && type->structure == environment_.builtins.hash_map;
-    if (!is_map)
+    if (type->kind != TypeKind::structure || type->structure != kind)
         return is_error(part) ? part
                               : fail(Diagnostic{Code::S2001, written->span,
                                                 "`..` needs a map here, found " + show(type)});
@@ -86,7 +81,7 @@ Expr* Literals::table_part(ast::Expr const* written, TypeRef& key, TypeRef& valu
 Expr* Literals::spread_table(MapLiteral* table, std::vector<Spread> const& spreads)
 {
     Span const span = table->span;
-    Function& extend = builtin_method(*environment_.builtins.hash_map, "extend");
+    Function& extend = builtin_method(*table->type->structure, "extend");
     NodeList<Expr*> const entries = table->entries;
     auto const part = [&](std::size_t from, std::size_t to) {
         auto* made = node<MapLiteral>(ExprKind::map, span, table->type);

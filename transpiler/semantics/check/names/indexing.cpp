@@ -41,8 +41,7 @@ Expr* Members::index_of(Expr* base, ast::Index const& expression, TypeRef expect
         return argument.slice_step ? stepped(slice(parts, nullptr), argument.slice_step)
                                    : slice(parts, expected);
     }
-    bool const map =
-        type->kind == TypeKind::structure && type->structure == environment_.builtins.hash_map;
+    bool const map = is_map(type);
     TypeRef found = nullptr;
     if (map)
         found = type->arguments[1];

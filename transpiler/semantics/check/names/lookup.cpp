@@ -114,8 +114,9 @@ TypeRef Lookup::path_type(ast::Expr const* expression)
         if (!symbol && (name->name.text == "Map" || name->name.text == "Vec" ||
                         name->name.text == "List" || name->name.text == "Array" ||
                         name->name.text == "OwnedSlice" || name->name.text == "HashSet" ||
-                        name->name.text == "Queue" || name->name.text == "Stack"))
-            wanted = name->name.text == "Map" ? 2 : 1;
+                        name->name.text == "Queue" || name->name.text == "Stack" ||
+                        name->name.text == "BTreeMap" || name->name.text == "BinaryHeap"))
+            wanted = name->name.text.ends_with("Map") ? 2 : 1;
         // `Set.new()`: the place where it stands says which.
         std::vector<TypeRef> arguments;
         for (std::size_t at = 0; at < wanted; ++at)

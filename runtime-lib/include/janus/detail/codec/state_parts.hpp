@@ -36,6 +36,12 @@ struct JournalAccess {
                 return false;
             }
             writer.write_element(all.begin()[offset]);
+        } else if constexpr (OrderedShape<C>) {
+            auto const* const entry = all.table_.get()->noted_entry(offset);
+            if (entry == nullptr) {
+                return false;
+            }
+            writer.write_element(*entry);
         } else {
             // A hole has the number of the entry behind it, or a smaller one.
             auto const& slots = all.table_.get()->slots();
@@ -74,6 +80,8 @@ struct JournalAccess {
             return baseline;
         } else if constexpr (DequeShape<C>) {
             return restart(all.elements_.own().journal);
+        } else if constexpr (OrderedShape<C>) {
+            return restart(all.table_.own().prepare_journal(renumber));
         } else {
             auto& table = all.table_.own();
             if (renumber) {

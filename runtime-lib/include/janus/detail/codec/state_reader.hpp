@@ -131,6 +131,7 @@ private:
     template <class T> void read_number(Kind kind, detail::ByteCursor& from, T& value);
     template <class T> void read_float(Kind kind, detail::ByteCursor& from, T& value);
     template <class T> void read_sequence(std::string_view body, T& value);
+    template <class T> void read_ordered(std::string_view body, T& value);
     template <class T> void read_array(std::string_view body, T& value);
     // `add` says whether it took the element: a set does not take one twice.
     template <class T, class Add> void read_elements(std::string_view body, Add add);

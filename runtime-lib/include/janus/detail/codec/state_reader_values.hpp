@@ -50,7 +50,7 @@ template <class T> constexpr std::string_view wanted_name()
         return "a map";
     } else if constexpr (SetShape<T>) {
         return "a set";
-    } else if constexpr (ListShape<T> || DequeShape<T> || ArrayShape<T>) {
+    } else if constexpr (ListLike<T> || ArrayShape<T>) {
         return "a list";
     } else if constexpr (TupleShape<T>) {
         return "a tuple";
@@ -171,6 +171,8 @@ template <class T> void StateReader::read_body(std::string_view body, T& value)
         value = T(body);
     } else if constexpr (ArrayShape<T>) {
         read_array(body, value);
+    } else if constexpr (OrderedShape<T>) {
+        read_ordered(body, value);
     } else if constexpr (SequenceShape<T>) {
         read_sequence(body, value);
     } else if constexpr (TupleShape<T>) {
@@ -275,15 +277,7 @@ template <class T> void StateReader::read_sequence(std::string_view body, T& val
     T made;
     std::int64_t count = 0;
     read_elements<typename T::value_type>(body, [&](auto&& element) {
-        if constexpr (detail::MapShape<T>) {
-            made.set(std::move(std::get<0>(element)), std::move(std::get<1>(element)));
-        } else if constexpr (detail::SetShape<T>) {
-            made.insert(std::move(element));
-        } else if constexpr (detail::DequeShape<T>) {
-            made.push_back(std::move(element));
-        } else {
-            made.push(std::move(element));
-        }
+        detail::add_element(made, std::move(element));
         bool const is_new = made.len() != count;
         // Without a field that the program does not know, two elements of a set can be one.
         if (!is_new && !(detail::SetShape<T> && saw_unknown_)) {
@@ -296,6 +290,22 @@ template <class T> void StateReader::read_sequence(std::string_view body, T& val
         kept_->marks = StateWriter::marks_of(made);
     }
     value = std::move(made);
+}
+
+// Stored changes append their elements, so the stored order may differ from the collection's. The
+// marks of unknown fields must be in the stored order, like the fields themselves.
+template <class T> void StateReader::read_ordered(std::string_view body, T& value)
+{
+    using Stored = List<typename T::value_type>;
+    Stored stored;
+    read_sequence(body, stored);
+    if (!kept_->elements.empty()) {
+        kept_->marks = StateWriter::marks_of<Stored, T>(stored);
+    }
+    value = T::from(stored);
+    if (value.len() != stored.len()) {
+        fail("has a key twice");
+    }
 }
 
 template <class T> void StateReader::read_array(std::string_view body, T& value)

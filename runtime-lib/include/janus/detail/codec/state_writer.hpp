@@ -29,8 +29,7 @@ concept TextShape = std::is_same_v<T, String> || std::is_same_v<T, Bytes>;
 template <class T>
 concept TimeShape = std::is_same_v<T, Duration> || std::is_same_v<T, Timestamp>;
 template <class T>
-concept SequenceShape =
-    ListShape<T> || DequeShape<T> || SetShape<T> || MapShape<T> || ArrayShape<T>;
+concept SequenceShape = ListLike<T> || SetShape<T> || MapShape<T> || ArrayShape<T>;
 
 // The stored names of a sum's cases.
 template <class T> constexpr auto const& case_keys()
@@ -120,8 +119,9 @@ public:
     // As it stands in a collection.
     template <class T> void write_element(T const& element);
 
-    // Marks by which the elements of a collection are found again, see UnknownFields.
-    template <class T> static std::vector<ElementMark> marks_of(T const& collection);
+    // Marks by which the elements of a collection are found again, see UnknownFields. `As` is
+    // the kind of collection that the elements belong to.
+    template <class T, class As = T> static std::vector<ElementMark> marks_of(T const& collection);
 
     bool failed() const { return failed_; }
     std::string const& bytes() const { return bytes_; }
@@ -216,13 +216,13 @@ template <class T> void StateWriter::write_body(T const& value)
     }
 }
 
-template <class T> std::vector<ElementMark> StateWriter::marks_of(T const& collection)
+template <class T, class As> std::vector<ElementMark> StateWriter::marks_of(T const& collection)
 {
     using Element = typename T::value_type;
     std::vector<ElementMark> marks;
     for (Element const& element : collection) {
         StateWriter writer;
-        if constexpr (detail::MapShape<T>) {
+        if constexpr (detail::MapShape<As>) {
             (void)writer.write_value(std::get<0>(element));
             marks.push_back(mark_of(writer.bytes(), false));
         } else {

@@ -260,15 +260,7 @@ template <class T> void make_element(T& collection, std::size_t index, PartVisit
         if (!visitor.element(&element, wire_type<Element>)) {
             return;
         }
-        if constexpr (MapShape<T>) {
-            collection.set(std::move(std::get<0>(element)), std::move(std::get<1>(element)));
-        } else if constexpr (SetShape<T>) {
-            collection.insert(std::move(element));
-        } else if constexpr (DequeShape<T>) {
-            collection.push_back(std::move(element));
-        } else {
-            collection.push(std::move(element));
-        }
+        add_element(collection, std::move(element));
     }
 }
 

@@ -1,0 +1,112 @@
+#pragma once
+// PriorityQueue<T>: Janus's `PriorityQueue[T]`. It iterates in the order in which `pop` would
+// return its elements: the largest first, and equal ones in the order in which they were pushed.
+// NaN is the largest float. Changes take logarithmic time. A value: copies are independent and
+// share their elements until one changes. Copies may live in different threads.
+
+#include <cstdint>
+#include <initializer_list>
+#include <source_location>
+#include <utility>
+
+#include <janus/list.hpp>
+#include <janus/option.hpp>
+#include <janus/values/ordered_table.hpp>
+#include <janus/values/shared.hpp>
+
+namespace janus {
+
+template <class T> class PriorityQueue : public Sequence<PriorityQueue<T>, T> {
+public:
+    PriorityQueue() = default;
+    PriorityQueue(std::initializer_list<T> elements)
+    {
+        for (T const& element : elements) {
+            push(element);
+        }
+    }
+    /// Returns a queue of the elements of any collection.
+    template <class Items> static PriorityQueue from(Items const& items)
+    {
+        PriorityQueue queue;
+        detail::add_all(queue, items);
+        return queue;
+    }
+
+    std::int64_t len() const
+    {
+        return table_.get() ? static_cast<std::int64_t>(table_.get()->size()) : 0;
+    }
+    bool is_empty() const { return len() == 0; }
+    auto begin() const { return detail::table_begin(table_.get()); }
+    auto end() const { return detail::table_end(table_.get()); }
+
+    void push(T element) { table_.own().add(std::move(element)); }
+    void clear() { table_ = {}; }
+
+    /// Returns the largest element; of equal ones, the one that was pushed first.
+    Option<T> peek() const { return is_empty() ? Option<T>() : some(*begin()); }
+    /// Removes and returns the element that `peek` returns.
+    Option<T> pop()
+    {
+        if (is_empty()) {
+            return none;
+        }
+        Table& table = table_.own();
+        return some(table.extract(table.begin()));
+    }
+    /// Returns the smallest element; of equal ones, the one that was pushed first.
+    Option<T> peek_min() const { return is_empty() ? Option<T>() : some(*smallest()); }
+    /// Removes and returns the element that `peek_min` returns.
+    Option<T> pop_min()
+    {
+        if (is_empty()) {
+            return none;
+        }
+        Table& table = table_.own();
+        return some(table.extract(smallest()));
+    }
+
+    /// Removes the elements for which `keep` is false, under the same rules as `List::retain`.
+    template <class F>
+    auto retain(F keep, std::source_location where = std::source_location::current())
+    {
+        return detail::then(this->map(std::move(keep)), [this, where](List<bool> const& kept) {
+            detail::require_length(len(), kept.len(), "retain", where);
+            if (!kept.contains(false)) {
+                return;
+            }
+            Table& table = table_.own();
+            auto next = table.begin();
+            for (bool const stays : kept) {
+                auto const current = next;
+                ++next;
+                if (!stays) {
+                    table.extract(current);
+                }
+            }
+        });
+    }
+
+    /// Returns whether both queues would pop equal elements in the same order.
+    friend bool operator==(PriorityQueue const& a, PriorityQueue const& b)
+    {
+        return a.len() == b.len() && a.to_list() == b.to_list();
+    }
+
+private:
+    friend detail::JournalAccess;
+    using Table = detail::OrderedTable<T, detail::Itself, detail::Direction::descending>;
+
+    // The queue must not be empty. With an inconsistent order the search may find nothing.
+    auto smallest() const
+    {
+        auto const last = end().previous();
+        auto const first_equal = table_.get()->lower_bound(*last);
+        return first_equal == end() ? last : first_equal;
+    }
+
+    detail::Shared<Table> table_;
+};
+
+} // namespace janus

@@ -1,0 +1,108 @@
+#pragma once
+// SortedMap<K, V>: Janus's `SortedMap[K, V]`, a map that iterates in the order of its keys. NaN is
+// the largest float. Lookups and changes take logarithmic time. A value: copies are independent and
+// share their entries until one changes. Copies may live in different threads.
+
+#include <initializer_list>
+#include <tuple>
+#include <utility>
+
+#include <janus/list.hpp>
+#include <janus/option.hpp>
+#include <janus/values/basic_map.hpp>
+#include <janus/values/ordered_table.hpp>
+
+namespace janus {
+
+template <class K, class V>
+class SortedMap : public BasicMap<SortedMap, K, V,
+                                  detail::OrderedTable<std::tuple<K, V>, detail::FirstOfTuple,
+                                                       detail::Direction::ascending>> {
+    using Entry = std::tuple<K, V>;
+
+public:
+    SortedMap() = default;
+    SortedMap(std::initializer_list<Entry> initial)
+    {
+        for (auto const& [key, value] : initial) {
+            this->set(key, value);
+        }
+    }
+    /// Returns a map of the pairs in any collection. Of pairs with equal keys the last one wins.
+    template <class Items> static SortedMap from(Items const& pairs)
+    {
+        SortedMap result;
+        for (Entry const& pair : detail::as_sequence(pairs)) {
+            detail::add_element(result, pair);
+        }
+        return result;
+    }
+
+    /// Returns the entry with the smallest key.
+    Option<Entry> first() const { return entry_at(this->begin()); }
+    /// Returns the entry with the largest key.
+    Option<Entry> last() const { return entry_before(this->end()); }
+    /// Returns the entry with the largest key that is not greater than `key`.
+    Option<Entry> floor(K const& key) const { return entry_before(upper_bound(key)); }
+    /// Returns the entry with the smallest key that is not less than `key`.
+    Option<Entry> ceiling(K const& key) const { return entry_at(lower_bound(key)); }
+
+    /// Removes and returns the entry with the smallest key.
+    Option<Entry> pop_first()
+    {
+        if (this->is_empty()) {
+            return none;
+        }
+        auto& table = this->table_.own();
+        return table.extract(table.begin());
+    }
+    /// Removes and returns the entry with the largest key.
+    Option<Entry> pop_last()
+    {
+        if (this->is_empty()) {
+            return none;
+        }
+        auto& table = this->table_.own();
+        return table.extract(table.end().previous());
+    }
+
+    /// Returns the entries with `low <= key < high` in order. There are none if `high <= low`.
+    List<Entry> range(K const& low, K const& high) const
+    {
+        return entries_from(low, [&high](K const& key) { return detail::comes_before(key, high); });
+    }
+    /// Returns the entries whose keys lie in a Range, in order.
+    template <class Keys> List<Entry> range(Keys const& wanted) const
+    {
+        return entries_from(wanted.first(), [&wanted](K key) { return wanted.contains(key); });
+    }
+
+private:
+    auto lower_bound(K const& key) const
+    {
+        return this->is_empty() ? this->end() : this->table_.get()->lower_bound(key);
+    }
+    auto upper_bound(K const& key) const
+    {
+        return this->is_empty() ? this->end() : this->table_.get()->upper_bound(key);
+    }
+    template <class Iterator> Option<Entry> entry_at(Iterator place) const
+    {
+        return place == this->end() ? Option<Entry>() : Option<Entry>(*place);
+    }
+    template <class Iterator> Option<Entry> entry_before(Iterator place) const
+    {
+        return place == this->begin() ? Option<Entry>() : Option<Entry>(*place.previous());
+    }
+    template <class F> List<Entry> entries_from(K const& low, F is_wanted) const
+    {
+        List<Entry> found;
+        for (auto place = lower_bound(low); place != this->end() && is_wanted(std::get<0>(*place));
+             ++place) {
+            found.push(*place);
+        }
+        return found;
+    }
+};
+
+} // namespace janus

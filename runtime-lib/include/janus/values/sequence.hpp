@@ -1,0 +1,485 @@
+#pragma once
+// Sequence<Self, T>: the adapters that every collection and iterator has (decision 108). `Self`
+// derives from it and provides `begin()` and `end()`.
+//
+// A method that takes a function calls it for the elements in order, as they were when the method
+// was called, so the function may change the collection. If the function returns a Task, the method
+// returns a Task of its result. docs/library.md describes each method.
+
+#include <cstdint>
+#include <source_location>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+
+#include <janus/option.hpp>
+#include <janus/values/callbacks.hpp>
+#include <janus/values/checked.hpp>
+#include <janus/values/forward.hpp>
+#include <janus/values/index.hpp>
+#include <janus/values/order.hpp>
+
+namespace janus {
+
+template <class Self, class T> class Sequence;
+
+namespace detail {
+
+// Adds an element to a collection of any kind. An element of a map is a pair.
+template <class Collection, class T> void add_element(Collection& collection, T&& element)
+{
+    if constexpr (requires { typename Collection::mapped_type; }) {
+        collection.set(std::get<0>(std::forward<T>(element)),
+                       std::get<1>(std::forward<T>(element)));
+    } else if constexpr (requires { typename Collection::key_type; }) {
+        collection.insert(std::forward<T>(element));
+    } else {
+        collection.push(std::forward<T>(element));
+    }
+}
+
+// Returns a Sequence as it is, and the elements of an array, a slice or an option as a list.
+template <class Items> auto as_sequence(Items const& items)
+{
+    using T = typename Items::value_type;
+    if constexpr (std::is_base_of_v<Sequence<Items, T>, Items>) {
+        return items;
+    } else if constexpr (std::is_same_v<Items, Option<T>>) {
+        return items.is_some() ? List<T>::filled(*items, 1) : List<T>();
+    } else {
+        List<T> elements;
+        for (T const& element : items) {
+            elements.push(element);
+        }
+        return elements;
+    }
+}
+
+// Hands out the elements of a collection one at a time. The position stays valid when the cursor
+// is moved, because moving a collection does not move its elements.
+template <class Items> class Cursor {
+public:
+    explicit Cursor(Items items) : items_(std::move(items)), at_(items_.begin()) {}
+    Cursor(Cursor&&) = default;
+
+    Option<typename Items::value_type> next()
+    {
+        if (at_ == items_.end()) {
+            return none;
+        }
+        Option<typename Items::value_type> element(*at_);
+        ++at_;
+        return element;
+    }
+
+private:
+    Items items_;
+    decltype(items_.begin()) at_;
+};
+
+// Returns an object whose `next()` hands out the elements. An iterator is one already.
+template <class Items> auto cursor_of(Items const& items)
+{
+    if constexpr (requires { items.next(); }) {
+        return items;
+    } else {
+        return Cursor(detail::as_sequence(items));
+    }
+}
+
+// Adds all elements to a list, or to the output of a lazy adapter, which reads them on demand.
+template <class Out, class Items> void add_all(Out& out, Items const& items)
+{
+    if constexpr (requires { out.push_lazily(items); }) {
+        out.push_lazily(items);
+    } else {
+        auto const elements = detail::as_sequence(items);
+        for (auto const& element : elements) {
+            out.push(element);
+        }
+    }
+}
+
+// A collection knows its length, whereas an iterator or a fused chain has to count.
+template <class Items>
+concept HasLength = requires(Items const& items)
+{
+    items.is_empty();
+};
+
+} // namespace detail
+
+template <class Self, class T> class Sequence {
+public:
+    using value_type = T;
+
+    // -- Adapters that produce elements: a list for a collection, an iterator for an iterator.
+
+    template <class F> auto map(F function) const
+    {
+        using U = detail::Returned<F, T const&>;
+        return self().template adapt<List<U>, true>(std::move(function),
+                                                    [](auto& out, T const&, U value) {
+                                                        out.push(std::move(value));
+                                                        return true;
+                                                    });
+    }
+    /// A set stays a set, and a map stays a map.
+    template <class F> auto filter(F keep) const
+    {
+        constexpr bool has_keys = requires
+        {
+            typename Self::key_type;
+        };
+        return keep_if<std::conditional_t<has_keys, Self, List<T>>>(std::move(keep));
+    }
+    template <class F> auto filter_map(F function) const { return flat_map(std::move(function)); }
+    template <class F> auto flat_map(F function) const
+    {
+        using Inner = detail::Returned<F, T const&>;
+        using U = typename Inner::value_type;
+        return self().template adapt<List<U>>(std::move(function),
+                                              [](auto& out, T const&, Inner inner) {
+                                                  if constexpr (!std::is_same_v<Inner, Option<U>>) {
+                                                      detail::add_all(out, inner);
+                                                  } else if (inner.is_some()) {
+                                                      out.push(*std::move(inner));
+                                                  }
+                                                  return true;
+                                              });
+    }
+    auto flatten() const
+    {
+        return flat_map([](T const& inner) { return inner; });
+    }
+    auto take(std::int64_t count) const
+    {
+        return (count > 0 ? self() : Self())
+            .template adapt<List<T>>([count](T const&) mutable { return --count > 0; },
+                                     [](auto& out, T const& element, bool wants_more) {
+                                         out.push(element);
+                                         return wants_more;
+                                     });
+    }
+    template <class F> auto take_while(F holds) const
+    {
+        return self().template adapt<List<T>>(std::move(holds),
+                                              [](auto& out, T const& element, bool held) {
+                                                  if (held) {
+                                                      out.push(element);
+                                                  }
+                                                  return held;
+                                              });
+    }
+    auto skip(std::int64_t count) const
+    {
+        return keep_if<List<T>>(
+            [count, seen = std::int64_t{0}](T const&) mutable { return seen++ >= count; });
+    }
+    template <class F> auto skip_while(F holds) const
+    {
+        return keep_if<List<T>>([holds, is_past = false](T const& element) mutable {
+            auto const note = [&is_past](bool held) { return is_past = !held; };
+            return is_past ? detail::without_call<F, T>(true)
+                           : detail::call_then(holds, note, element);
+        });
+    }
+    /// Panics with P001 if `step` is less than 1.
+    auto step_by(Index step) const
+    {
+        return keep_if<List<T>>([every = step.at_least_one("step_by"), seen = std::int64_t{0}](
+                                    T const&) mutable { return seen++ % every == 0; });
+    }
+    auto enumerate() const
+    {
+        return map([index = std::int64_t{0}](T const& element) mutable {
+            return std::tuple<std::int64_t, T>(index++, element);
+        });
+    }
+    template <class Items> auto zip(Items const& other) const
+    {
+        using U = typename Items::value_type;
+        return self().template adapt<List<std::tuple<T, U>>>(
+            [partners = detail::cursor_of(other)](T const&) mutable { return partners.next(); },
+            [](auto& out, T const& element, Option<U> const& partner) {
+                if (partner.is_some()) {
+                    out.push(std::tuple<T, U>(element, *partner));
+                }
+                return partner.is_some();
+            });
+    }
+    template <class Items> List<T> chain(Items const& other) const
+    {
+        List<T> both = self().to_list();
+        detail::add_all(both, other);
+        return both;
+    }
+
+    // -- Searching and folding.
+
+    template <class F> auto each(F function) const
+    {
+        return detail::then(
+            scan(Unit{}, std::move(function), [](Unit, T const&, auto const&) { return true; }),
+            [](Unit) {});
+    }
+    template <class A, class F> auto fold(A start, F function) const
+    {
+        return detail::walk(
+            self(), std::move(start),
+            [function](A& total, T const& element) mutable {
+                return function(std::move(total), element);
+            },
+            [](A& total, T const&, auto next) {
+                total = std::move(next);
+                return true;
+            });
+    }
+    template <class F> auto any(F holds) const
+    {
+        return scan(false, std::move(holds), [](bool& found, T const&, bool held) {
+            found = held;
+            return !found;
+        });
+    }
+    template <class F> auto all(F holds) const
+    {
+        return scan(true, std::move(holds),
+                    [](bool& so_far, T const&, bool held) { return so_far = held; });
+    }
+    template <class F> auto find(F wanted) const
+    {
+        return scan(Option<T>(), std::move(wanted), [](auto& found, T const& element, bool held) {
+            if (held) {
+                found.emplace(element);
+            }
+            return !held;
+        });
+    }
+    template <class F> auto find_map(F function) const
+    {
+        using Found = detail::Returned<F, T const&>;
+        return scan(Found(), std::move(function), [](Found& found, T const&, Found value) {
+            found = std::move(value);
+            return found.is_none();
+        });
+    }
+    template <class F> auto position(F wanted) const
+    {
+        return scan(Option<std::int64_t>(), std::move(wanted),
+                    [index = std::int64_t{0}](auto& found, T const&, bool held) mutable {
+                        if (held) {
+                            found.emplace(index);
+                        }
+                        ++index;
+                        return !held;
+                    });
+    }
+    bool contains(T const& wanted) const
+    {
+        return !self().feed([&wanted](T const& element) { return !(element == wanted); });
+    }
+    std::int64_t count() const
+    {
+        if constexpr (detail::HasLength<Self>) {
+            return self().len();
+        } else {
+            return count([](T const&) { return true; });
+        }
+    }
+    template <class F> auto count(F holds) const
+    {
+        return scan(std::int64_t{0}, std::move(holds), [](std::int64_t& seen, T const&, bool held) {
+            seen += held ? 1 : 0;
+            return true;
+        });
+    }
+    /// Panics with P002 if an integer overflows.
+    T sum(std::source_location where = std::source_location::current()) const
+    {
+        T total{};
+        self().feed([&total, where](T const& element) {
+            total = janus::add(total, element, where);
+            return true;
+        });
+        return total;
+    }
+
+    // -- Extremes. Of equal elements `max_by` and `max_by_key` return the last, as in Rust, and the
+    // others return the first.
+
+    Option<T> min() const { return extreme<false>(); }
+    Option<T> max() const { return extreme<true>(); }
+    template <class F> auto min_by(F order) const { return extreme_by<false>(std::move(order)); }
+    template <class F> auto max_by(F order) const { return extreme_by<true>(std::move(order)); }
+    template <class F> auto min_by_key(F key) const { return extreme_by_key<false>(key); }
+    template <class F> auto max_by_key(F key) const { return extreme_by_key<true>(key); }
+
+    // -- Collecting.
+
+    List<T> to_list() const { return collect<List<T>>(); }
+    auto to_set() const { return collect<Set<T>>(); }
+    /// Of pairs with equal keys the last one wins.
+    auto to_map() const
+    {
+        return collect<HashMap<std::tuple_element_t<0, T>, std::tuple_element_t<1, T>>>();
+    }
+    template <class F> auto partition(F holds) const
+    {
+        return scan(std::tuple<List<T>, List<T>>(), std::move(holds),
+                    [](auto& parts, T const& element, bool held) {
+                        (held ? std::get<0>(parts) : std::get<1>(parts)).push(element);
+                        return true;
+                    });
+    }
+    template <class F> auto group_by(F key_of) const
+    {
+        using K = detail::Returned<F, T const&>;
+        return scan(HashMap<K, List<T>>(), std::move(key_of),
+                    [](auto& groups, T const& element, K const& key) {
+                        groups.slot(key).push(element);
+                        return true;
+                    });
+    }
+    List<T> reversed() const
+    {
+        List<T> elements = self().to_list();
+        elements.reverse();
+        return elements;
+    }
+    List<T> sorted() const
+    {
+        List<T> elements = self().to_list();
+        elements.sort();
+        return elements;
+    }
+    template <class F> auto sorted_by(F order) const
+    {
+        return List<T>::in_order(self().to_list(), std::move(order));
+    }
+    /// Calls `key_of` once for each element.
+    template <class F> auto sorted_by_key(F key_of) const
+    {
+        using K = detail::Returned<F, T const&>;
+        using Keyed = std::tuple<K, T>;
+        auto keyed = scan(List<Keyed>(), std::move(key_of), [](auto& all, T const& element, K key) {
+            all.push(Keyed(std::move(key), element));
+            return true;
+        });
+        return detail::then(std::move(keyed), [](List<Keyed> all) {
+            all.sort_with([](Keyed const& a, Keyed const& b) {
+                return detail::comes_before(std::get<0>(a), std::get<0>(b));
+            });
+            return all.map([](Keyed const& one) { return std::get<1>(one); });
+        });
+    }
+    String join(String const& separator) const; // text.hpp
+    Iter<T> iter() const { return Iter<T>::over(self()); }
+
+    // -- What the methods above are made of. A class that is not a collection replaces these.
+
+    /// Calls `sink` for each element until it returns false. Returns whether it never did.
+    template <class Sink> bool feed(Sink const& sink) const
+    {
+        for (T const& element : self()) {
+            if (!sink(element)) {
+                return false;
+            }
+        }
+        return true;
+    }
+    /// Returns the `Out` that `step(out, element, function(element))` fills until it returns false.
+    template <class Out, bool keeps_length = false, class F, class Step>
+    auto adapt(F function, Step step) const
+    {
+        Out out;
+        if constexpr (keeps_length) {
+            out.reserve(self().len());
+        }
+        return scan(std::move(out), std::move(function), std::move(step));
+    }
+
+protected:
+    // Returns the elements for which `keep` is false.
+    template <class F> auto rejected_by(F keep) const
+    {
+        return scan(List<T>(), std::move(keep), [](auto& rejected, T const& element, bool kept) {
+            if (!kept) {
+                rejected.push(element);
+            }
+            return true;
+        });
+    }
+
+private:
+    constexpr Self const& self() const { return static_cast<Self const&>(*this); }
+
+    template <class State, class F, class Step> auto scan(State state, F function, Step step) const
+    {
+        return detail::walk(self(), std::move(state), detail::OnElement<F>{std::move(function)},
+                            std::move(step));
+    }
+    template <class Out, class F> auto keep_if(F keep) const
+    {
+        return self().template adapt<Out>(std::move(keep),
+                                          [](auto& out, T const& element, bool kept) {
+                                              if (kept) {
+                                                  detail::add_element(out, element);
+                                              }
+                                              return true;
+                                          });
+    }
+    template <class Out> Out collect() const
+    {
+        Out out;
+        if constexpr (detail::HasLength<Self> && std::is_same_v<Out, List<T>>) {
+            out.reserve(self().len());
+        }
+        self().feed([&out](T const& element) {
+            detail::add_element(out, element);
+            return true;
+        });
+        return out;
+    }
+    template <bool largest> Option<T> extreme() const
+    {
+        Option<T> best;
+        self().feed([&best](T const& element) {
+            if (best.is_none() || (largest ? detail::comes_before(*best, element)
+                                           : detail::comes_before(element, *best))) {
+                best.emplace(element);
+            }
+            return true;
+        });
+        return best;
+    }
+    template <bool largest, class F> auto extreme_by(F order) const
+    {
+        return detail::walk(
+            self(), Option<T>(),
+            [order](Option<T>& best, T const& element) mutable {
+                return best.is_some() ? detail::call_then(order, detail::SaysLess{}, element, *best)
+                                      : detail::without_call<F, T, T>(!largest);
+            },
+            [](Option<T>& best, T const& element, bool is_less) {
+                if (is_less != largest) {
+                    best.emplace(element);
+                }
+                return true;
+            });
+    }
+    template <bool largest, class F> auto extreme_by_key(F key_of) const
+    {
+        using K = detail::Returned<F, T const&>;
+        return scan(Option<T>(), std::move(key_of),
+                    [best_key = Option<K>()](Option<T>& best, T const& element, K key) mutable {
+                        if (best.is_none() || detail::comes_before(key, *best_key) != largest) {
+                            best_key.emplace(std::move(key));
+                            best.emplace(element);
+                        }
+                        return true;
+                    });
+    }
+};
+
+} // namespace janus

@@ -1,0 +1,75 @@
+// What the library's signatures may say and a program's may not: any collection as an argument, a
+// receiver of a narrower type than its owner, and a function that takes a tuple's parts.
+#include "semantics/check/calls/function_calls.hpp"
+
+#include "diagnostics/quoted.hpp"
+#include "semantics/check/body/parts.hpp"
+#include "semantics/program/substitute.hpp"
+
+#include <fmt/format.h>
+
+namespace janus::semantics {
+
+using diagnostics::quoted;
+
+void FunctionCalls::match_receiver(Function const& function, Substitution const& substitution,
+                                   TypeRef receiver, Span span)
+{
+    TypeRef const wanted = function.parameters[0]->type;
+    if (wanted != function.owner &&
+        !inference_.unify(substitute(environment_.types, wanted, substitution), receiver))
+        abandon(function, substitution, {show(wanted), receiver}, span);
+}
+
+std::optional<FunctionCalls::Misfit> FunctionCalls::infer_elements(Function const& function,
+                                                                   Substitution const& substitution)
+{
+    auto const actual = [&](TypeRef type) {
+        return resolve(substitute(environment_.types, type, substitution));
+    };
+    // A bound mentions only earlier parameters, so the types become known from back to front.
+    for (auto next = function.generics.rbegin(); next != function.generics.rend(); ++next) {
+        auto const bounds = next->type->bounds;
+        if (bounds.empty() || bounds[0]->trait != environment_.builtins.iterable)
+            continue;
+        TypeRef const given = actual(next->type);
+        TypeRef const wanted = actual(bounds[0]->arguments[0]);
+        if (given->kind == TypeKind::error)
+            inference_.give_up(wanted, given);
+        if (given->kind == TypeKind::error || inference_.is_variable(given, VariableKind::any))
+            continue;
+        TypeRef const element = iterable_element(environment_, given);
+        if (!element)
+            return Misfit{"a collection", given};
+        bool const wants_pairs = wanted->kind == TypeKind::tuple && wanted->open &&
+                                 resolve(element)->kind != TypeKind::tuple;
+        if (!inference_.unify(wanted, element))
+            return Misfit{"a collection of " + (wants_pairs ? "tuples" : show(wanted)), given};
+    }
+    return std::nullopt;
+}
+
+void FunctionCalls::abandon(Function const& function, Substitution const& substitution,
+                            Misfit const& misfit, Span span)
+{
+    report(Diagnostic{Code::S2001, span,
+                      fmt::format("{} needs {}, found {}", quoted(function.name), misfit.wanted,
+                                  show(misfit.found))});
+    for (auto const& [parameter, type] : substitution)
+        if (inference_.is_variable(resolve(type), VariableKind::any))
+            inference_.bind(resolve(type), environment_.error_type());
+}
+
+TypeRef FunctionCalls::spread_to(TypeRef function, std::size_t parameters)
+{
+    if (parameters < 2 || function->arguments.size() != 2)
+        return function;
+    TypeRef const tuple = resolve(function->arguments[0]);
+    if (tuple->kind != TypeKind::tuple || tuple->arguments.size() != parameters)
+        return function;
+    std::vector<TypeRef> parts{tuple->arguments.begin(), tuple->arguments.end()};
+    parts.push_back(function->arguments[1]);
+    return environment_.types.composite(TypeKind::function, std::move(parts));
+}
+
+} // namespace janus::semantics
