@@ -41,6 +41,8 @@ private:
 
 class Nursery {
 public:
+    /// Stands for no nursery; it must be assigned one before it is used.
+    Nursery() = default;
     explicit Nursery(std::shared_ptr<detail::TaskGroup> group) : group_(std::move(group)) {}
 
     template <class F>

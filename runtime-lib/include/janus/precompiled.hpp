@@ -37,7 +37,7 @@ template <class T> Task<> use_reply(Reply<T> reply, Result<T> result, Result<T, 
 {
     Reply<T> copy = reply;
     copy = Reply<T>::adopt(open_slot<T>(current_cell(), default_ask_timeout));
-    if constexpr (std::is_void_v<T>) {
+    if constexpr (Nothing<T>) {
         reply.send();
     } else {
         reply.send(*result);
@@ -52,6 +52,13 @@ template <class T> Task<> use_reply(Reply<T> reply, Result<T> result, Result<T, 
     (void)&use_task<T>;
     (void)&use_task<Result<T>>;
     (void)&use_task<Result<T, Error>>;
+}
+
+inline Task<Result<Unit>> use_acknowledgement(Reply<void> acknowledgement)
+{
+    Reply<Unit> const reply = std::move(acknowledgement);
+    Asking<void> asking(open_slot<void>(current_cell(), default_ask_timeout), 0, true);
+    co_return co_await asking;
 }
 
 template <class T> void use_everywhere(T value)
@@ -100,7 +107,7 @@ inline Task<Result<HttpResponse, Error>> use_http(HttpRequest request, HttpHandl
     auto listening = http_listen(0, "", 0, 0, 0);
     Result<HttpServer, HttpError> server = co_await listening;
     auto serving = server->serve(handler);
-    Result<void, HttpError> served = co_await serving;
+    Result<Unit, HttpError> served = co_await serving;
     auto getting = http_get(request.path, 0);
     Result<HttpResponse, HttpError> response = co_await getting;
     if (served.is_error()) {
@@ -114,7 +121,8 @@ inline void use_all()
     (void)&use_value<AskError>;
     (void)&use_value<Error>;
     (void)&use_value<ExitReason>;
-    (void)&use_reply<void>;
+    (void)&use_reply<Unit>;
+    (void)&use_acknowledgement;
     (void)&use_key<String>;
     (void)&use_key<std::int64_t>;
     (void)&use_everywhere<bool>;
@@ -123,8 +131,8 @@ inline void use_all()
     (void)&use_list<String>;
     (void)&use_map<String, std::int64_t>;
     (void)&use_main<void>;
-    (void)&use_main<Result<void>>;
-    (void)&use_main<Result<void, Error>>;
+    (void)&use_main<Result<Unit>>;
+    (void)&use_main<Result<Unit, Error>>;
     (void)&use_task<Result<HttpResponse, Error>>;
 }
 

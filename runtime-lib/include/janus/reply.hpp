@@ -53,6 +53,10 @@ public:
         }
     }
     Reply(Reply&& other) noexcept : bits_(std::exchange(other.bits_, 0)) {}
+    /// Converts between `Reply<void>` and `Reply<Unit>`.
+    template <detail::OtherNothing<T> Other>
+    Reply(Reply<Other> other) noexcept : bits_(std::exchange(other.bits_, 0))
+    {}
     Reply& operator=(Reply other) noexcept
     {
         std::swap(bits_, other.bits_);
@@ -77,8 +81,8 @@ public:
     // Waits for the answer; only in the actor, task or `main` that made it: panics elsewhere.
     Asking<T> wait(Duration timeout = default_ask_timeout) const;
 
-    void send() requires std::is_void_v<T> { answer(Unit{}); }
-    void ok() requires std::is_void_v<T> { answer(Unit{}); }
+    void send() requires detail::Nothing<T> { answer(Unit{}); }
+    void ok() requires detail::Nothing<T> { answer(Unit{}); }
     template <class U>
         requires(!std::is_void_v<T> && std::is_convertible_v<U&&, Value>)
     void send(U&& value) { answer(static_cast<Value>(std::forward<U>(value))); }
@@ -88,8 +92,8 @@ public:
     }
 
     // A constant binding (`if let Some(reply) = kept`) answers, and stays as it is.
-    void send() const requires std::is_void_v<T> { publish(Unit{}); }
-    void ok() const requires std::is_void_v<T> { publish(Unit{}); }
+    void send() const requires detail::Nothing<T> { publish(Unit{}); }
+    void ok() const requires detail::Nothing<T> { publish(Unit{}); }
     template <class U>
         requires(!std::is_void_v<T> && std::is_convertible_v<U&&, Value>)
     void send(U&& value) const { publish(static_cast<Value>(std::forward<U>(value))); }
@@ -115,6 +119,8 @@ public:
     detail::AnswerSlot* answer_slot() const { return has_slot() ? slot() : nullptr; }
 
 private:
+    template <class> friend class Reply;
+
     static constexpr std::uintptr_t waiting_end = 1;
     static constexpr std::uintptr_t already_sent = 2;
 

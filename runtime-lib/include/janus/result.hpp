@@ -93,11 +93,9 @@ public:
                    Failure<E>{detail::to_error<E>(failure.error), failure.where})
     {}
 
-    // From a `Channel[void]`, where nothing is a value like others. It is a template so that it
-    // does not count as the move constructor of `Result<Unit, E>`.
-    template <std::same_as<Unit> Nothing>
-    Result(Result<Nothing, E>&& other) requires std::is_void_v<T>
-        : Result(other.is_ok() ? Result(Unit{}) : Result(std::move(other).failure()))
+    /// Converts between `Result<void, E>` and `Result<Unit, E>`.
+    template <detail::OtherNothing<T> Other>
+    Result(Result<Other, E> other) : content_(std::move(other.content_))
     {}
 
     bool is_ok() const { return content_.index() == 0; }
@@ -203,6 +201,8 @@ public:
     }
 
 private:
+    template <class, class> friend class Result;
+
     template <class R, class F> auto if_ok(F& function) const
     {
         return is_ok() ? detail::call_then(function, detail::Becomes<R>{}, **this)

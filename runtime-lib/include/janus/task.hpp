@@ -61,9 +61,6 @@ template <> struct TaskPromise<void> : TaskPromiseBase {
     void take() noexcept {}
 };
 
-template <class T>
-concept Nothing = std::is_void_v<T> || std::is_same_v<T, Unit>;
-
 template <class T, class Other> Task<T> without_value(Task<Other> task);
 
 // Of a function that cannot fail, where one is wanted that may.
@@ -84,7 +81,7 @@ public:
     Task() noexcept requires std::is_void_v<T> {}
     // A generic function's `R` is a Unit where nothing is given.
     template <class Other>
-        requires(detail::Nothing<T>&& detail::Nothing<Other> && !std::is_same_v<T, Other>)
+        requires(detail::OtherNothing<T, Other>)
     Task(Task<Other> task) : Task(detail::without_value<T>(std::move(task))) {}
     template <class Other>
         requires(detail::GivesMore<T, Other>)

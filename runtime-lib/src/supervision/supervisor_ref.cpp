@@ -55,10 +55,10 @@ public:
     {
         Address const own = address_of(cell);
         Address const parent = extras_of(cell).supervisor;
-        post_order(parent.cell == nullptr ? own : parent, slot_,
-                   [own](SupervisorBody& body, Reply<void> waiter) {
-                       body.stop_by_order(own, std::move(waiter));
-                   });
+        post_order<void>(parent.cell == nullptr ? own : parent, slot_,
+                         [own](SupervisorBody& body, Reply<void> waiter) {
+                             body.stop_by_order(own, std::move(waiter));
+                         });
     }
     void refuse() noexcept override { Reply<void>::adopt(slot_).send(); }
 
@@ -95,19 +95,20 @@ void order_stop(Address supervisor, AnswerOf<void>* stopped)
 
 void order_stop_child(Address supervisor, String id, AnswerOf<void>* stopped)
 {
-    post_order(supervisor, stopped, [id = std::move(id)](SupervisorBody& body, Reply<void> waiter) {
-        body.stop_child_by_order(id, std::move(waiter));
-    });
+    post_order<void>(supervisor, stopped,
+                     [id = std::move(id)](SupervisorBody& body, Reply<void> waiter) {
+                         body.stop_child_by_order(id, std::move(waiter));
+                     });
 }
 
 void order_start_child(Address supervisor, String id, std::shared_ptr<Factory const> factory,
                        AnswerOf<Address>* started)
 {
-    post_order(supervisor, started,
-               [id = std::move(id), factory = std::move(factory)](SupervisorBody& body,
-                                                                  Reply<Address> waiter) {
-                   body.start_child_by_order(id, factory, std::move(waiter));
-               });
+    post_order<Address>(supervisor, started,
+                        [id = std::move(id), factory = std::move(factory)](SupervisorBody& body,
+                                                                           Reply<Address> waiter) {
+                            body.start_child_by_order(id, factory, std::move(waiter));
+                        });
 }
 
 Address find_child(SupervisionTable const& table, String const& id)

@@ -66,7 +66,8 @@ private:
         R call(Arguments... arguments) override
         {
             Function const own(this);
-            return closure(own, std::forward<Arguments>(arguments)...);
+            return static_cast<R>(
+                detail::value_of(closure, own, std::forward<Arguments>(arguments)...));
         }
         F closure;
     };

@@ -18,7 +18,26 @@ struct Unit {
     template <class Archive> void serialize(Archive&, unsigned) {}
 };
 
+/// Calls a `void` function for generic code, which expects a value of every type argument.
+template <class... Parameters> struct ReturningUnit {
+    void (*function)(Parameters...);
+
+    Unit operator()(Parameters... arguments) const
+    {
+        function(std::forward<Parameters>(arguments)...);
+        return {};
+    }
+};
+
 namespace detail {
+
+/// The two spellings of Janus's `void`. Generated code writes `Unit` in every type; hand-written
+/// code may write `Result<void, E>`, `Reply<void>` and `Task<>`, which convert.
+template <class T>
+concept Nothing = std::is_void_v<T> || std::is_same_v<T, Unit>;
+
+template <class T, class U>
+concept OtherNothing = Nothing<T> && Nothing<U> && !std::is_same_v<T, U>;
 
 template <class T> using UnitIfVoid = std::conditional_t<std::is_void_v<T>, Unit, T>;
 

@@ -102,21 +102,24 @@ inline void wait_with(AnswerSlot& slot, Cell& waiter) noexcept
     }
 }
 
-template <class T> struct AnswerOf final : AnswerSlot {
+template <class T> struct TypedAnswer final : AnswerSlot {
     Option<Result<T>> result;
 
-    AnswerOf() : AnswerSlot(own_operations) {}
+    TypedAnswer() : AnswerSlot(own_operations) {}
 
     static void fail(AnswerSlot& slot, AskError error)
     {
         if (begin_answer(slot)) {
-            static_cast<AnswerOf&>(slot).result.emplace(std::move(error));
+            static_cast<TypedAnswer&>(slot).result.emplace(std::move(error));
             publish_answer(slot);
         }
     }
-    static void destroy(AnswerSlot* slot) noexcept { delete static_cast<AnswerOf*>(slot); }
+    static void destroy(AnswerSlot* slot) noexcept { delete static_cast<TypedAnswer*>(slot); }
 
     static constexpr AnswerOperations own_operations{&fail, &destroy};
 };
+
+/// `Reply<void>` and `Reply<Unit>` use the same slots.
+template <class T> using AnswerOf = TypedAnswer<UnitIfVoid<T>>;
 
 } // namespace janus::detail

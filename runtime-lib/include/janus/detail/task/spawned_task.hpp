@@ -8,6 +8,7 @@
 #include <source_location>
 #include <utility>
 
+#include <concepts>
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/message/suspend.hpp>
 #include <janus/detail/scheduler/current.hpp>
@@ -58,22 +59,40 @@ private:
 
 template <class T = void> class SpawnedTask {
 public:
-    explicit SpawnedTask(std::shared_ptr<detail::TaskRecordOf<T>> record)
-        : record_(std::move(record))
-    {}
+    /// Stands for no task; it must be assigned one before it is used.
+    SpawnedTask() = default;
+    /// A task whose function returns nothing serves as one that yields a `Unit`.
+    template <std::same_as<void> Void>
+        requires std::is_same_v<T, Unit> SpawnedTask(SpawnedTask<Void> other)
+            : record_(std::move(other.record_))
+        {}
+        explicit SpawnedTask(std::shared_ptr<detail::TaskRecordOf<T>> record)
+            : record_(std::move(record))
+        {}
 
-    Joining<T> join(std::source_location where = std::source_location::current()) const
-    {
-        return Joining<T>(record_, where);
-    }
-    // Asks the task to give up where it next waits.
-    void cancel() const noexcept { record_->cancel(); }
-    bool is_done() const noexcept { return record_->is_done(); }
-    String to_text() const { return String("Task"); }
-    friend bool operator==(SpawnedTask const&, SpawnedTask const&) = default;
+        Joining<T> join(std::source_location where = std::source_location::current()) const
+        {
+            return Joining<T>(record_, where);
+        }
+        // Asks the task to give up where it next waits.
+        void cancel() const noexcept
+        {
+            record_->cancel();
+        }
+        bool is_done() const noexcept
+        {
+            return record_->is_done();
+        }
+        String to_text() const
+        {
+            return String("Task");
+        }
+        friend bool operator==(SpawnedTask const&, SpawnedTask const&) = default;
 
-private:
-    std::shared_ptr<detail::TaskRecordOf<T>> record_;
+    private:
+        template <class> friend class SpawnedTask;
+
+        std::shared_ptr<detail::TaskRecordOf<T>> record_;
 };
 
 namespace detail {

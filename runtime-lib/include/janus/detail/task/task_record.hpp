@@ -70,8 +70,7 @@ private:
     std::vector<Cell*> waiters_;
 };
 
-template <class T> struct TaskRecordOf final : TaskRecord {
-    using Value = std::conditional_t<std::is_void_v<T>, Unit, T>;
+template <class Value> struct TypedTaskRecord final : TaskRecord {
     std::optional<Value> value;
 
     void succeed(Value result)
@@ -84,6 +83,9 @@ template <class T> struct TaskRecordOf final : TaskRecord {
         value.emplace(std::move(result));
     }
 };
+
+/// `SpawnedTask<void>` and `SpawnedTask<Unit>` use the same records.
+template <class T> using TaskRecordOf = TypedTaskRecord<UnitIfVoid<T>>;
 
 // The function of a task. Held by pointer, because a coroutine whose frame holds a lambda makes g++
 // warn of a type without linkage.

@@ -135,7 +135,7 @@ template <class T> void* begin_answer_value(AnswerSlot& slot)
 
 template <class T> void const* look_at_answer(AnswerSlot const& slot, AskError const*& error)
 {
-    Result<T> const& result = *static_cast<AnswerOf<T> const&>(slot).result;
+    auto const& result = *static_cast<AnswerOf<T> const&>(slot).result;
     if (result.is_error()) {
         error = &result.error();
         return nullptr;
