@@ -59,6 +59,7 @@ private:
 struct ClusterEvent {
     struct Up { // it is a member
         String node;
+        friend bool operator==(Up const&, Up const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("node", node);
@@ -66,6 +67,7 @@ struct ClusterEvent {
     };
     struct Draining { // and will leave
         String node;
+        friend bool operator==(Draining const&, Draining const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("node", node);
@@ -74,6 +76,7 @@ struct ClusterEvent {
     struct Down { // by `shutdown`, `votes`, `proof`, `silence` or `operator`
         String node;
         String reason;
+        friend bool operator==(Down const&, Down const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("node", node);
@@ -81,11 +84,14 @@ struct ClusterEvent {
         }
     };
     struct Cut { // this node was declared dead, and joins again
+        friend bool operator==(Cut const&, Cut const&) = default;
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
 
     enum class Case : std::uint8_t { Up, Draining, Down, Cut };
     Variant<Up, Draining, Down, Cut> value;
+
+    friend bool operator==(ClusterEvent const&, ClusterEvent const&) = default;
 };
 
 template <> struct type_info<ClusterEvent> {

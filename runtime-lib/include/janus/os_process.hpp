@@ -27,6 +27,7 @@ namespace janus {
 struct OsOutput {
     struct Output { // written to standard output
         Bytes data;
+        friend bool operator==(Output const&, Output const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("data", data);
@@ -34,6 +35,7 @@ struct OsOutput {
     };
     struct Errors { // written to standard error
         Bytes data;
+        friend bool operator==(Errors const&, Errors const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("data", data);
@@ -41,6 +43,7 @@ struct OsOutput {
     };
     struct Ended { // the exit status; 128 + n after signal n
         std::int64_t code;
+        friend bool operator==(Ended const&, Ended const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("code", code);
@@ -49,12 +52,15 @@ struct OsOutput {
 
     enum class Case : std::uint8_t { Output, Errors, Ended };
     Variant<Output, Errors, Ended> value;
+
+    friend bool operator==(OsOutput const&, OsOutput const&) = default;
 };
 
 // The messages that the child takes.
 struct OsProcess {
     struct Write { // to its standard input; waits for nothing
         Bytes data;
+        friend bool operator==(Write const&, Write const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("data", data);
@@ -62,17 +68,21 @@ struct OsProcess {
     };
     struct Subscribe {
         ActorRef<OsOutput> to;
+        friend bool operator==(Subscribe const&, Subscribe const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("to", to);
         }
     };
     struct CloseInput { // after what was written
+        friend bool operator==(CloseInput const&, CloseInput const&) = default;
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
 
     enum class Case : std::uint8_t { Write, Subscribe, CloseInput };
     Variant<Write, Subscribe, CloseInput> value;
+
+    friend bool operator==(OsProcess const&, OsProcess const&) = default;
 };
 
 template <> struct type_info<OsOutput> {

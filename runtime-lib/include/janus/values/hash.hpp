@@ -103,12 +103,14 @@ template <class T> std::uint64_t hash_of(T const& value)
         return hash_of(value.value());
     } else if constexpr (OptionShape<T> || BoxShape<T>) {
         return value ? combine(5, hash_of(*value)) : 5;
+    } else if constexpr (ResultShape<T>) {
+        return value ? combine(11, hash_of(*value)) : combine(13, hash_of(value.error()));
     } else if constexpr (TupleShape<T>) {
         std::uint64_t seed = 7;
         std::apply([&seed](auto const&... parts) { ((seed = combine(seed, hash_of(parts))), ...); },
                    value);
         return seed;
-    } else if constexpr (ListShape<T> || DequeShape<T> || ArrayShape<T>) {
+    } else if constexpr (ListShape<T> || SliceShape<T> || DequeShape<T> || ArrayShape<T>) {
         return hash_elements(value);
     } else if constexpr (MapShape<T> || SetShape<T>) {
         return hash_unordered(value);
