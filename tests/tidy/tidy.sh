@@ -99,6 +99,7 @@ semantics/prelude: source diagnostics syntax semantics/declare
 semantics/check: source diagnostics syntax semantics/program semantics/exhaustiveness
 semantics/check: semantics/environment semantics/advice semantics/declare
 semantics/analyse: source diagnostics syntax semantics/program semantics/environment semantics/check
+semantics/generics: source diagnostics syntax semantics/program semantics/environment
 lowering: source diagnostics syntax semantics
 emit: source lowering
 driver: source diagnostics syntax semantics lowering emit'
@@ -106,7 +107,6 @@ driver: source diagnostics syntax semantics lowering emit'
 runtime_layers='
 values:
 codec: values
-json: values
 seams: values
 observe: values seams
 memory: values seams
@@ -114,6 +114,8 @@ scheduler: values seams memory
 message: values seams observe memory scheduler
 actor: values seams observe memory scheduler message
 task: values seams memory scheduler message actor
+encoding: values scheduler message
+json: values encoding
 wire: values seams codec memory scheduler message actor
 peer: values codec seams scheduler message actor wire
 store: values seams codec memory
@@ -123,7 +125,6 @@ membership: values codec seams message store peer
 placement: values message actor grain peer membership
 supervision: values seams message actor grain
 files: values seams scheduler message actor task
-encoding: values scheduler message
 net: values seams scheduler message actor task transport
 http: values json encoding seams actor task transport net
 sim: values seams scheduler message actor store grain supervision peer membership placement node

@@ -5,16 +5,12 @@
 #include <catch2/catch.hpp>
 
 using namespace janus::program_names;
-using janus::diagnostics::Code;
-using janus::diagnostics::Diagnostics;
 using janus::semantics::why_not_sendable;
 using janus::semantics::why_not_storable;
 
 namespace {
 
 struct Sending : ProgramBuilder {
-    Diagnostics diagnostics;
-
     TypeRef builtin(std::string_view name, std::vector<TypeRef> arguments = {})
     {
         Struct& made = program.structs.emplace_back();
@@ -38,29 +34,7 @@ struct Sending : ProgramBuilder {
         return program.types.structure(&made);
     }
     TypeRef one(TypeKind kind, TypeRef inner) { return program.types.composite(kind, {inner}); }
-    Variants& message(TypeRef payload)
-    {
-        Variants& made = program.variants.emplace_back();
-        made.name = "Msg";
-        made.kind = VariantsKind::message;
-        Case& case_ = made.cases.emplace_back();
-        case_.name = "Go";
-        case_.fields.push_back(field("what", payload));
-        return made;
-    }
-    std::vector<std::string> problems()
-    {
-        check_sendable(program, diagnostics);
-        std::vector<std::string> texts;
-        for (auto const& each : diagnostics.sorted()) {
-            CHECK(each.code == Code::S3002);
-            texts.push_back(each.message);
-        }
-        return texts;
-    }
 };
-
-using Texts = std::vector<std::string>;
 
 } // namespace
 
@@ -116,32 +90,4 @@ TEST_CASE_METHOD(Sending, "replies, channels and actors can be sent but not stor
         CHECK(why_not_storable(one(TypeKind::option, type)));
     }
     CHECK_FALSE(why_not_storable(builtin("List", {i64()})));
-}
-
-TEST_CASE_METHOD(Sending, "fields of messages are checked, transient ones are not")
-{
-    message(one(TypeKind::slice, i64())).cases[0].fields.push_back(field("size", i64()));
-    CHECK(problems() == Texts{"`[]i64` is not sendable"});
-}
-
-TEST_CASE_METHOD(Sending, "enums that are no messages may hold anything")
-{
-    message(one(TypeKind::slice, i64())).kind = VariantsKind::union_;
-    message(one(TypeKind::slice, i64())).cases[0].fields[0].transient = true;
-    CHECK(problems().empty());
-}
-
-TEST_CASE_METHOD(Sending, "the state of grains must be storable")
-{
-    TypeRef reply = builtin("Reply", {i64()});
-    for (bool grain : {true, false}) {
-        Actor& actor = program.actors.emplace_back();
-        actor.grain = grain;
-        actor.state.push_back(field("waiting", reply));
-        actor.state.push_back(field("cache", reply));
-        actor.state.back().transient = true;
-        actor.state.push_back(field("constant", reply));
-        actor.state.back().mutable_ = false;
-    }
-    CHECK(problems() == Texts{"`Reply[i64]` cannot be stored"});
 }

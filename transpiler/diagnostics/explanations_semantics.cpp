@@ -89,6 +89,22 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    println(1)\n"
      "end\n"},
     {Code::S2003, "The type lacks a trait that the generic function or type asks for.", ""},
+    {Code::S2030,
+     "JSON holds data. Functions, `&dyn` and handles such as an `ActorRef` cannot be written, and\n"
+     "a type cannot be read if its JSON does not tell the whole value, as for `T ! E` and `??T`.\n"
+     "A field that is a function is left out, so it needs a default to be read.",
+     "struct Job { name: String, on_done: fn() }\n"
+     "func main() do println(json.decode[Job](\"{}\").is_ok()) end\n"},
+    {Code::S2031,
+     "Generic code is translated differently if a method that it calls through a bound may change\n"
+     "`self`. `janusc emit` translates each module on its own, so the module must be able to see\n"
+     "that. Write `&mut self` in the trait.",
+     ""},
+    {Code::S2032,
+     "Without a header, an `extern func` takes numbers, `bool`, `char`, plain enums, `&mut` of\n"
+     "these (a pointer) and `String` (a `char const*`). It returns nothing, or one of the first "
+     "four.",
+     "extern func getenv(name: String) -> String\n"},
     {Code::S3001,
      "Nobody knows whether the context has what the function needs, and the function could not "
      "report\n"

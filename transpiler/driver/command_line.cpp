@@ -365,6 +365,8 @@ std::optional<std::string> apply(OptionWords const& words, CommandLine& line)
     bool const runs_tests = line.command == Command::test || words.tests;
     options.load.emit_imports = line.command == Command::run || line.command == Command::test;
     options.tables_apart = options.load.emit_imports && line.mode == BuildMode::quick;
+    options.analyze.separate_modules =
+        line.command == Command::compile || line.command == Command::emit;
     // `check` looks into the tests too.
     options.analyze.tests = runs_tests || line.command == Command::check;
     options.test_main = runs_tests;

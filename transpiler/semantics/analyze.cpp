@@ -1,8 +1,10 @@
 #include "semantics/analyze.hpp"
 
+#include "semantics/analyse/c_functions.hpp"
 #include "semantics/analyse/captures.hpp"
 #include "semantics/analyse/dropped_values.hpp"
 #include "semantics/analyse/growing_types.hpp"
+#include "semantics/analyse/imported_methods.hpp"
 #include "semantics/analyse/lost_updates.hpp"
 #include "semantics/analyse/missing_hooks.hpp"
 #include "semantics/analyse/outside_actors.hpp"
@@ -25,7 +27,8 @@
 #include "semantics/declare/declarations.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
-#include "semantics/program/sendable.hpp"
+#include "semantics/generics/changing_calls.hpp"
+#include "semantics/generics/instances.hpp"
 
 #include <algorithm>
 
@@ -334,7 +337,7 @@ std::unique_ptr<Program> Analysis::run()
     check_bodies();
     warn_of_dropped_values(environment_);
     warn_of_unused_imports();
-    check_sendable(*program_, environment_.diagnostics);
+    check_definitions(environment_);
     if (environment_.diagnostics.has_errors())
         return std::move(program_);
     refuse_growing_types(*program_, environment_.diagnostics);
@@ -342,10 +345,13 @@ std::unique_ptr<Program> Analysis::run()
     find_recursive_types(*program_, environment_.diagnostics);
     check_sent_values(*program_, environment_.diagnostics);
     check_outside_actors(*program_, environment_.diagnostics);
+    check_c_functions(*program_, environment_.diagnostics);
+    check_imported_methods(*program_, environment_.diagnostics);
     if (environment_.diagnostics.has_errors())
         return std::move(program_);
     WaitingVariants variants{environment_};
     infer_suspension(*program_, environment_.diagnostics, &variants);
+    check_instances(environment_, ChangingCalls{environment_});
     find_captures(*program_, environment_.diagnostics);
     find_unchanged_state(*program_);
     find_shared_variables(*program_);

@@ -1,6 +1,5 @@
 #include "semantics/analyse/sent_values.hpp"
 
-#include "semantics/program/sendable.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <unordered_set>
@@ -82,9 +81,6 @@ public:
 
     void run()
     {
-        for (Supervisor const& supervisor : program_.supervisors)
-            for (ChildSpec const& child : supervisor.children)
-                type_arguments(child.type_arguments, child.span);
         if (!exclusive_.empty())
             for (Actor const& actor : program_.actors)
                 for (Function* function : actor.functions)
@@ -117,20 +113,10 @@ private:
     void intrinsic(IntrinsicCall& call)
     {
         switch (call.intrinsic) {
-        case Intrinsic::old_field:
-            if (auto const why = why_not_storable(call.type))
-                diagnostics_.add(Diagnostic{Code::S3002, call.span,
-                                            "`" + to_string(call.type) + "` cannot be stored"}
-                                     .note(*why));
-            return;
         case Intrinsic::grain_reference:
         case Intrinsic::activate_grain:
         case Intrinsic::spawn_actor:
         case Intrinsic::start_child:
-            type_arguments(call.type_arguments, call.span);
-            if (call.actor && call.actor->grain)
-                stored_arguments(call.type_arguments, call.span);
-            [[fallthrough]];
         case Intrinsic::send:
         case Intrinsic::try_send:
         case Intrinsic::send_after:
@@ -176,26 +162,6 @@ private:
                              .note("nobody else may have it, not even a copy")
                              .suggest("use it in place, or make a new value from its elements")
                              .at(field.span, "declared here"));
-    }
-
-    template <class Types> void type_arguments(Types const& types, Span span)
-    {
-        for (TypeRef type : types)
-            if (auto const why = why_not_sendable(type))
-                diagnostics_.add(
-                    Diagnostic{Code::S3002, span, "`" + to_string(type) + "` is not sendable"}
-                        .note(*why)
-                        .note("it would be part of the actor's messages"));
-    }
-
-    template <class Types> void stored_arguments(Types const& types, Span span)
-    {
-        for (TypeRef type : types)
-            if (auto const why = why_not_storable(type))
-                diagnostics_.add(
-                    Diagnostic{Code::S3002, span, "`" + to_string(type) + "` cannot be stored"}
-                        .note(*why)
-                        .note("it would be part of the grain's state"));
     }
 
     Program& program_;

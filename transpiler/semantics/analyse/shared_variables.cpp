@@ -4,6 +4,7 @@
 #include "semantics/analyse/sent_values.hpp"
 #include "semantics/analyse/task_sharing.hpp"
 #include "semantics/environment/zero_value.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
@@ -16,28 +17,23 @@ namespace janus::semantics {
 
 namespace {
 
-/// Whether a value of this type may lead to variables of who made it.
-bool leads_elsewhere(TypeRef type, std::vector<Struct const*>& entered)
+/// Whether a value of this type may lead to variables of who made it. A type parameter does so if
+/// any type that it stands for does.
+bool leads_elsewhere(Program& program, TypeRef type)
 {
-    bool const views = type->kind == TypeKind::function || type->kind == TypeKind::slice ||
-                       type->kind == TypeKind::reference || type->kind == TypeKind::dyn;
-    Struct const* const structure = type->kind == TypeKind::structure ? type->structure : nullptr;
-    if (views || (structure && structure->builtin && structure->name == "Iter"))
-        return true;
-    auto const leads = [&](TypeRef part) { return part && leads_elsewhere(part, entered); };
-    if (std::any_of(type->arguments.begin(), type->arguments.end(), leads))
-        return true;
-    if (!structure || std::find(entered.begin(), entered.end(), structure) != entered.end())
-        return false;
-    entered.push_back(structure);
-    return std::any_of(structure->fields.begin(), structure->fields.end(),
-                       [&](Field const& field) { return leads(field.type); });
-}
-
-bool leads_elsewhere(TypeRef type)
-{
-    std::vector<Struct const*> entered;
-    return leads_elsewhere(type, entered);
+    auto const rule = [&](ValuePart part) -> PartVerdict {
+        TypeKind const kind = part.type->kind;
+        bool leads = kind == TypeKind::function || kind == TypeKind::slice ||
+                     kind == TypeKind::reference || kind == TypeKind::dyn ||
+                     is_library_type(part.type, {"Iter"});
+        for (auto [found, end] = program.type_arguments.equal_range(part.type); found != end;
+             ++found)
+            leads = leads || leads_elsewhere(program, found->second);
+        if (leads)
+            return RejectPart{};
+        return is_library_type(part.type, {"ActorRef"}) ? PartVerdict{AcceptPart{}} : InspectPart{};
+    };
+    return find_rejected_part(program.types, type, rule).has_value();
 }
 
 /// Whether a module-level `let` may hold functions with variables of their own.
@@ -99,7 +95,8 @@ void SharedVariables::find_globals()
 {
     for (Global& global : program_.globals) {
         MadeByCode made;
-        if (!global.mutable_ && global.initial && global.type && leads_elsewhere(global.type))
+        if (!global.mutable_ && global.initial && global.type &&
+            leads_elsewhere(program_, global.type))
             made.visit(global.initial);
         if (global.mutable_ || made.found)
             globals_.insert(&global);
@@ -192,6 +189,10 @@ void SharedVariables::collect()
         for (std::size_t at = 0; impl.trait && at < impl.methods.size(); ++at)
             if (impl.methods[at] && at < impl.trait->methods.size())
                 calls_.emplace_back(impl.methods[at], impl.trait->methods[at]);
+    for (Trait const& trait : program_.traits)
+        for (Function const* const method : trait.methods)
+            if (method->changing_form)
+                calls_.emplace_back(method, method->changing_form);
 }
 
 void SharedVariables::spread()
@@ -227,8 +228,9 @@ bool SharedVariables::may_run_anywhere(Expr const& function) const
         return false;
     auto const& closure = as<Closure>(function);
     return !is_shared(closure) && !closure.borrows_self &&
-           std::none_of(closure.captures.begin(), closure.captures.end(),
-                        [](Local const* local) { return leads_elsewhere(local->type); });
+           std::none_of(
+               closure.captures.begin(), closure.captures.end(),
+               [this](Local const* local) { return leads_elsewhere(program_, local->type); });
 }
 
 void SharedVariables::decide()

@@ -2,7 +2,6 @@
 
 #include "semantics/advice/missing_protocol.hpp"
 #include "semantics/declare/actor_annotations.hpp"
-#include "semantics/program/sendable.hpp"
 #include "semantics/program/substitute.hpp"
 
 #include <algorithm>
@@ -221,10 +220,6 @@ void ActorSignature::parameters()
                                     "parameter `" + std::string(local->name) +
                                         "` is declared twice");
         actor_.parameters.push_back(local);
-        if (auto why = why_not_sendable(type); why && type->kind != TypeKind::error)
-            environment_.report(
-                Diagnostic{Code::S3002, parameter.span, "`" + to_string(type) + "` is not sendable"}
-                    .note(*why));
     }
 }
 

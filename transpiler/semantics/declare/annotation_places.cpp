@@ -59,7 +59,7 @@ private:
     void fields(ast::List<ast::Field> all)
     {
         for (ast::Field const& field : all)
-            check(field.annotations, {"tag", "was"});
+            check(field.annotations, {"json", "tag", "was"});
     }
 
     void actor(ast::Actor const& syntax)
@@ -90,7 +90,7 @@ private:
             break;
         case ast::DeclKind::variants:
             for (ast::Variant const& variant : ast::as<ast::Variants>(syntax).variants) {
-                check(variant.annotations, {"tag", "was"});
+                check(variant.annotations, {"json", "tag", "was"});
                 fields(variant.fields);
             }
             break;

@@ -81,6 +81,8 @@ TypeContext inside_trait(TypeContext context, TypeRef trait);
 
 /// The trait's method as the impl writes it: `func compare(self, other: Version) -> i64`.
 std::string method_of_impl(Environment& environment, Impl const& impl, Function const& wanted);
+/// Reports the type parameters of an impl that do not occur in its type.
+void check_impl_parameters(Environment& environment, Impl const& impl, ast::Impl const& syntax);
 /// Reports that an `impl` lacks a method.
 void report_missing_method(Environment& environment, Impl const& impl, Function const& wanted,
                            Span span);

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <fmt/format.h>
 #include <string>
 
 namespace janus::semantics {
@@ -29,6 +30,14 @@ std::vector<TypeParameter> make_generics(Environment& environment,
 {
     std::vector<TypeParameter> made;
     for (ast::GenericParameter const& parameter : syntax) {
+        std::string_view const name = parameter.name.text;
+        if (std::ranges::count(made, name, &TypeParameter::name) != 0 ||
+            (context.scope->module &&
+             std::ranges::count(context.generics, name, &TypeParameter::name) != 0))
+            environment.report(
+                Diagnostic{Code::S0008, parameter.name.span,
+                           fmt::format("there is already a type parameter `{}`", name)}
+                    .suggest("give this one another name"));
         std::vector<TypeRef> bounds;
         for (ast::Type const* bound : parameter.bounds) {
             TypeContext with_earlier = context; // `[T, C: Container[T]]`

@@ -2,6 +2,8 @@
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/program/substitute.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 std::string method_of_impl(Environment& environment, Impl const& impl, Function const& wanted)
@@ -44,6 +46,34 @@ void report_missing_method(Environment& environment, Impl const& impl, Function 
            impl, wanted);
 }
 
+void check_impl_parameters(Environment& environment, Impl const& impl, ast::Impl const& syntax)
+{
+    std::vector<TypeRef> used;
+    collect_parameters(impl.type, used);
+    for (std::size_t at = 0; at < impl.generics.size(); ++at)
+        if (std::ranges::count(used, impl.generics[at].type) == 0)
+            environment.report(
+                Diagnostic{Code::S2002, syntax.generics[at].name.span,
+                           fmt::format("`{}` does not occur in `{}`, so nothing tells what it is",
+                                       impl.generics[at].name, to_string(impl.type))}
+                    .suggest("make it a type parameter of the type or of a method"));
+}
+
+/// Adds the method's type parameters to `arguments` in place of those of the trait's method.
+/// Returns what keeps the method from standing for that one, apart from its types.
+static std::optional<std::string> match_head(Function const& method, Function const& wanted,
+                                             Substitution& arguments)
+{
+    if (method.async && !wanted.async)
+        return fmt::format("`{}` is `async` here, but not in its trait", method.name);
+    if (method.generics.size() != wanted.generics.size())
+        return fmt::format("`{}` has {} type parameters here, {} in its trait", method.name,
+                           method.generics.size(), wanted.generics.size());
+    for (std::size_t at = 0; at < method.generics.size(); ++at)
+        arguments[wanted.generics[at].type->number] = method.generics[at].type;
+    return std::nullopt;
+}
+
 /// Callers know only what the trait says of a method.
 void compare_with_trait(Environment& environment, Function const& method, Function const& wanted,
                         Impl const& impl)
@@ -59,10 +89,10 @@ void compare_with_trait(Environment& environment, Function const& method, Functi
             problem.suggest("did you mean `self`?", "self");
         return report(environment, std::move(problem), impl, wanted);
     }
-    if (!method.generics.empty() || !wanted.generics.empty())
-        return;
     Substitution self = trait_arguments(impl.as_trait);
     self[impl.trait->self->number] = impl.type;
+    if (std::optional<std::string> const mismatch = match_head(method, wanted, self))
+        return report(environment, Diagnostic{Code::S2001, method.span, *mismatch}, impl, wanted);
     auto differs = [&](TypeRef own, TypeRef declared) {
         return own && declared && own->kind != TypeKind::error &&
                declared->kind != TypeKind::error &&

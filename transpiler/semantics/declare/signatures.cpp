@@ -1,6 +1,7 @@
 // The signatures of types, traits and impls.
 #include "semantics/advice/candidates.hpp"
 #include "semantics/declare/declarations.hpp"
+#include "semantics/declare/json_names.hpp"
 #include "semantics/declare/stored_names.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/program/substitute.hpp"
@@ -90,6 +91,7 @@ void SignatureResolver::structure(Declared<Struct, ast::Struct> const& declared)
         made.fields.back().stored_as = read_stored_name(environment_, field.annotations);
     }
     check_stored_names(environment_, stored_names(made.fields));
+    read_json_names(environment_, made, *declared.syntax);
     for (ast::Function const* syntax : declared.syntax->methods)
         made.methods.push_back(method(*syntax, *declared.scope, context, self, made.builtin));
 }
@@ -194,6 +196,7 @@ void SignatureResolver::variants(Declared<Variants, ast::Variants> const& declar
         made.cases.push_back(make_case(made, variant, reader));
         payload = payload || !made.cases.back().fields.empty();
     }
+    read_json_names(environment_, made, *declared.syntax);
     made.payload_free =
         !payload && (made.kind == VariantsKind::enumeration || made.kind == VariantsKind::flags) &&
         made.generics.empty();
@@ -334,8 +337,8 @@ bool SignatureResolver::report_second_impl(Declared<Impl, ast::Impl> const& decl
 {
     for (auto const& other : declarations_.impls) {
         Impl const& earlier = *other.entity;
-        if (&earlier == declared.entity || earlier.as_trait != trait ||
-            earlier.type != declared.entity->type)
+        if (&earlier == declared.entity || !earlier.as_trait || !overlap(earlier.as_trait, trait) ||
+            !overlap(earlier.type, declared.entity->type))
             continue;
         environment_.report(Diagnostic{Code::S0008, declared.syntax->trait->span,
                                        "trait `" + trait_name(trait) +
@@ -366,6 +369,7 @@ void SignatureResolver::impl(Declared<Impl, ast::Impl> const& declared)
         return;
     }
     context.self = made.type;
+    check_impl_parameters(environment_, made, *declared.syntax);
     if (declared.syntax->trait) {
         TypeRef const trait = TypeReader{environment_, context}.trait(*declared.syntax->trait);
         if (!trait) {

@@ -6,9 +6,11 @@
 #include "semantics/environment/options.hpp"
 #include "semantics/environment/symbols.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/substitute.hpp"
 
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -218,6 +220,13 @@ bool satisfies(Environment& environment, TypeRef type, TypeRef trait);
 /// The type arguments with which `type` satisfies a trait of the program, as types of kind dyn.
 std::vector<TypeRef> implementations(Environment& environment, TypeRef type, Trait const& trait);
 
+/// An impl with the types that its type parameters stand for.
+struct ImplInstance {
+    Impl const* impl = nullptr;
+    Substitution arguments;
+};
+/// Finds the impl of exactly `trait` (of kind dyn) for `type`. Does not check the impl's bounds.
+std::optional<ImplInstance> find_impl(Environment& environment, TypeRef type, TypeRef trait);
 /// Whether whoever implements `trait` implements `wanted`, as far as supertraits are known.
 bool implies(Trait const& trait, Trait const& wanted);
 

@@ -14,7 +14,8 @@ struct AnalyzeOptions {
     bool strict_receive = false; // --strict-receive
     bool lenient = false;        // --lenient
     bool implicit_interpolation = false;
-    bool tests = false; // keep the `test` blocks of the files named
+    bool separate_modules = false; // other runs of janusc translate the imported modules
+    bool tests = false;            // keep the `test` blocks of the files named
 };
 
 } // namespace janus::semantics

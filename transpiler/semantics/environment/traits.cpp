@@ -43,15 +43,6 @@ TypeRef seen_as(TypeTable& types, TypeRef trait, Trait const& wanted)
     return nullptr;
 }
 
-/// The types of the parameters in `pattern`, found by matching it with `type`.
-void bind_parameters(TypeRef pattern, TypeRef type, Substitution& found)
-{
-    if (pattern->kind == TypeKind::parameter)
-        found.emplace(pattern->number, type);
-    for (std::size_t at = 0; at < pattern->arguments.size() && at < type->arguments.size(); ++at)
-        bind_parameters(pattern->arguments[at], type->arguments[at], found);
-}
-
 /// Whether `impl[T] … for Box[T]` is about `type`, as far as that is known.
 bool matches(TypeRef pattern, TypeRef type)
 {
@@ -122,7 +113,6 @@ bool equal_values(Environment const& environment, TypeRef type, Seen& seen)
     case TypeKind::supervisor_ref:
     case TypeKind::extern_type:
     case TypeKind::dyn:
-    case TypeKind::void_:
     case TypeKind::range:
         return false;
     case TypeKind::parameter:
@@ -186,7 +176,8 @@ bool hashable(Environment const& environment, TypeRef type, Seen& seen)
         if (!value)
             return false;
     }
-    if (type->kind == TypeKind::variants && type->variants == environment.builtins.exit_reason)
+    if (type->kind == TypeKind::one_of ||
+        (type->kind == TypeKind::variants && type->variants == environment.builtins.exit_reason))
         return false;
     Seen equal_seen{{}, seen.declaration};
     return equal_values(environment, type, equal_seen) &&
@@ -266,13 +257,37 @@ std::vector<TypeRef> implementations(Environment& environment, TypeRef type, Tra
     return all;
 }
 
+std::optional<ImplInstance> find_impl(Environment& environment, TypeRef type, TypeRef trait)
+{
+    for (Impl const& impl : environment.program.impls) {
+        if (impl.trait != trait->trait || !matches(impl.type, type))
+            continue;
+        Substitution arguments;
+        bind_parameters(impl.type, type, arguments);
+        if (substitute(environment.types, impl.type, arguments) == type &&
+            substitute(environment.types, impl.as_trait, arguments) == trait)
+            return ImplInstance{&impl, std::move(arguments)};
+    }
+    return std::nullopt;
+}
+
+/// C++ cannot tell `isize` from `i64` or `usize` from `u64`, so they cannot have different impls.
+static TypeKind kind_in_cpp(TypeRef type)
+{
+    return type->kind == TypeKind::isize   ? TypeKind::i64
+           : type->kind == TypeKind::usize ? TypeKind::u64
+                                           : type->kind;
+}
+
 bool overlap(TypeRef first, TypeRef second)
 {
     if (first == second || first->kind == TypeKind::parameter ||
         second->kind == TypeKind::parameter)
         return true;
-    if (first->kind != second->kind || first->structure != second->structure ||
-        first->variants != second->variants || first->number != second->number)
+    if (kind_in_cpp(first) != kind_in_cpp(second) || first->structure != second->structure ||
+        first->variants != second->variants || first->trait != second->trait ||
+        first->extern_type != second->extern_type || first->supervisor != second->supervisor ||
+        first->number != second->number || first->flag != second->flag)
         return false;
     return std::equal(first->arguments.begin(), first->arguments.end(), second->arguments.begin(),
                       second->arguments.end(), overlap);

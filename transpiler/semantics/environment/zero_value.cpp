@@ -1,8 +1,10 @@
 #include "semantics/environment/zero_value.hpp"
 
 #include "semantics/program/program.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -17,34 +19,24 @@ bool is_inside(Struct const* structure, Around const& around)
     return std::find(around.begin(), around.end(), structure) != around.end();
 }
 
-bool has_zero(Environment const& environment, TypeRef type, Around& around)
+PartVerdict zero_value_rule(ValuePart part)
 {
-    auto const has = [&](TypeRef part) { return has_zero(environment, part, around); };
-    switch (type->kind) {
-    case TypeKind::variants: // the first case is not chosen silently
-    case TypeKind::function:
-    case TypeKind::dyn:
-        return false;
-    case TypeKind::tuple:
-    case TypeKind::array:
-    case TypeKind::unique:
-        return std::all_of(type->arguments.begin(), type->arguments.end(), has);
-    case TypeKind::structure: {
-        if (type->structure->builtin)
-            return type->structure != environment.builtins.reply;
-        if (is_inside(type->structure, around))
-            return true;
-        around.push_back(type->structure);
-        auto const& fields = type->structure->fields;
-        bool const all = std::all_of(fields.begin(), fields.end(), [&](Field const& field) {
-            return field.initial || !field.type || has(field.type);
-        });
-        around.pop_back();
-        return all;
-    }
-    default:
-        return true;
-    }
+    TypeRef type = part.type;
+    if (part.field && part.field->initial)
+        return AcceptPart{};
+    // The zero value of a result is a success, so its error type does not matter.
+    while (type->kind == TypeKind::result)
+        type = type->arguments[0];
+    // The first case of an enum is not chosen silently.
+    bool const has_none = type->kind == TypeKind::variants || type->kind == TypeKind::one_of ||
+                          type->kind == TypeKind::function || type->kind == TypeKind::dyn ||
+                          is_library_type(type, {"Nursery", "Reply", "Task"});
+    if (has_none)
+        return RejectPart{fmt::format("`{}` has no zero value", to_string(type))};
+    bool const is_made_of_parts = type->kind == TypeKind::tuple || type->kind == TypeKind::array ||
+                                  type->kind == TypeKind::unique ||
+                                  (type->structure && !type->structure->builtin);
+    return is_made_of_parts && type == part.type ? PartVerdict{InspectPart{}} : AcceptPart{};
 }
 
 void add_defaults(TypeRef type, Around& around, std::vector<Expr*>& found)
@@ -71,10 +63,9 @@ void add_defaults(TypeRef type, Around& around, std::vector<Expr*>& found)
 
 } // namespace
 
-bool has_zero_value(Environment const& environment, TypeRef type)
+std::optional<std::string> why_no_zero_value(TypeTable& types, TypeRef type)
 {
-    Around around;
-    return has_zero(environment, type, around);
+    return find_rejected_part(types, type, zero_value_rule);
 }
 
 std::vector<Expr*> defaults_in_zero(TypeRef type)

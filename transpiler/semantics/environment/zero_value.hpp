@@ -4,12 +4,15 @@
 
 #include "semantics/environment/environment.hpp"
 
+#include <optional>
+#include <string>
 #include <vector>
 
 namespace janus::semantics {
 
-/// False too for what is made of parts without zero value, unless those have a default.
-bool has_zero_value(Environment const& environment, TypeRef type);
+/// Returns null if the type has a zero value, and otherwise the reason, which names the part that
+/// has neither a zero value nor a default. A type parameter is assumed to have one.
+std::optional<std::string> why_no_zero_value(TypeTable& types, TypeRef type);
 
 /// The defaults of fields that a zero value is made of, and perhaps some more.
 std::vector<Expr*> defaults_in_zero(TypeRef type);

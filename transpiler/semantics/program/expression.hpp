@@ -130,6 +130,7 @@ struct Call : Expr {
     NodeList<TypeRef> type_arguments;
     NodeList<Expr*> arguments;
     TypeRef static_owner = nullptr; // Type.method(…) without self
+    TypeRef trait = nullptr;        // of a method of a trait: that trait with its type arguments
     bool in_parallel = false;       // of `serve`: its handler shares nothing with anybody
 };
 struct CallValue : Expr {

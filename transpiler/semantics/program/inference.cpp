@@ -45,15 +45,6 @@ void Inference::bind(TypeRef variable, TypeRef type)
 
 namespace {
 
-/// `T: Numeric`.
-bool is_any_number(TypeRef type)
-{
-    return type->kind == TypeKind::parameter &&
-           std::any_of(type->bounds.begin(), type->bounds.end(), [](TypeRef bound) {
-               return !bound->trait->module && bound->trait->name == "Numeric";
-           });
-}
-
 bool kind_admits(VariableKind kind, TypeRef type)
 {
     switch (kind) {

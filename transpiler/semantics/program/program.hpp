@@ -16,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 namespace janus::semantics {
@@ -51,6 +52,7 @@ struct Field {
     bool transient = false; // not stored, not sent: @transient, Volatile.Ephemeral, Local.Exclusive
     MemoryTag tag = MemoryTag::none; // of state
     std::string_view stored_as = {}; // @was, or "#7" of @tag(7); empty: its name
+    std::string_view json_name = {}; // @json; empty: its name
 };
 
 struct TypeParameter {
@@ -74,6 +76,7 @@ struct Case {
     std::optional<std::int64_t> number; // payload-free enums: its value
     int reply_field = -1; // messages: the only Reply, or the one called `reply`; ask fills it in
     std::string_view stored_as = {}; // as of a Field
+    std::string_view json_name = {}; // @json; empty: its name
 };
 
 enum class VariantsKind : std::uint8_t { enumeration, flags, union_, message, error };
@@ -132,6 +135,9 @@ struct Function : Entity {
     bool task_body = false;            // a `spawn do`: an error that escapes is the task's failure
     Function const* variant_of = nullptr; // the same one for functions that wait
     bool counts_calls = false; // suspends and calls what does, so each call may end the turn
+    /// For a trait's method that an impl may implement by changing `self`: a copy of the method
+    /// with `mutates_self` set. Calls through a bound name the copy; calls through `&dyn` do not.
+    Function* changing_form = nullptr;
     std::optional<std::int64_t> reductions; // @reductions
     Expr* body = nullptr;                   // null: extern, builtin
     std::vector<Expr*> defaults;            // one per parameter, null where there is none
@@ -154,6 +160,12 @@ inline bool is_iterator(TypeRef type)
 {
     return type->kind == TypeKind::structure && type->structure->builtin &&
            type->structure->name == "Iter";
+}
+
+/// Whether a trait declares the function, so that the type of `Self` chooses the body that runs.
+inline bool is_trait_method(Function const& function)
+{
+    return function.owner && function.owner->kind == TypeKind::parameter;
 }
 
 /// The parameter is `&mut`.
@@ -339,6 +351,7 @@ struct Module {
     ast::Module const* syntax = nullptr; // comments
     std::vector<Module*>
         imports; // imported modules and the siblings it uses: what the header includes
+    std::vector<Module const*> impl_modules; // whose impls its instantiations of generic code call
     std::vector<std::string_view> cpp_includes; // use cpp "…"
     std::vector<Declaration> declarations;
     std::vector<Test> tests;
@@ -347,10 +360,30 @@ struct Module {
     bool entry = false;       // the program begins here
 };
 
+/// Whether `other` is `module` itself, or a module that it imports directly or indirectly.
+inline bool sees(Module const& module, Module const& other)
+{
+    std::vector<Module const*> seen{&module};
+    for (std::size_t at = 0; at < seen.size() && seen[at] != &other; ++at)
+        for (Module const* const imported : seen[at]->imports)
+            if (std::ranges::count(seen, imported) == 0)
+                seen.push_back(imported);
+    return std::ranges::count(seen, &other) != 0;
+}
+
+/// Whether the function is an `extern func` that no header declares, so that janusc must do so.
+inline bool is_undeclared_c_function(Function const& function)
+{
+    return function.kind == FunctionKind::extern_ && function.c_abi &&
+           function.module->cpp_includes.empty();
+}
+
 struct Program {
     std::unique_ptr<syntax::Arena> arena; // owns expressions, statements, patterns
     TypeTable types;
     std::vector<Module*> modules; // imports before their importers
+    /// The types that each type parameter of a function or an actor is instantiated with.
+    std::unordered_multimap<TypeRef, TypeRef> type_arguments;
     // owners of the entities; pointers above point in here
     std::deque<Module> module_storage;
     std::deque<Struct> structs;

@@ -1,14 +1,13 @@
 #include "semantics/program/sendable.hpp"
 
 #include "diagnostics/quoted.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
 #include <vector>
 
 namespace janus::semantics {
 
-using diagnostics::Code;
-using diagnostics::Diagnostic;
 using diagnostics::quoted;
 
 namespace {
@@ -55,6 +54,8 @@ Reason Check::of(TypeRef type)
     case TypeKind::one_of:
         return storable_ ? Reason(name + " is a message of one of several protocols")
                          : of_arguments(type);
+    case TypeKind::range:
+        return storable_ ? Reason(name + " is a range; store its two ends instead") : std::nullopt;
     case TypeKind::reference:
         return name + " is a reference to somebody else's value";
     case TypeKind::slice:
@@ -106,9 +107,7 @@ Reason Check::of_structure(TypeRef type)
             return storable_ ? Reason(quoted(to_string(type)) + " may name an actor that ends with "
                                                                 "the process")
                              : std::nullopt;
-        bool answers = structure.name == "Reply" || structure.name == "Channel" ||
-                       structure.name == "NetSocket";
-        if (storable_ && answers)
+        if (storable_ && (is_handle(type) || structure.name == "Pid"))
             return quoted(to_string(type)) + " ends with the process";
     }
     if (Reason reason = of_arguments(type))
@@ -132,33 +131,6 @@ Reason Check::of_variants(TypeRef type)
     return std::nullopt;
 }
 
-void check_message(Variants const& message, diagnostics::Diagnostics& diagnostics)
-{
-    for (Case const& case_ : message.cases) {
-        for (Field const& field : case_.fields) {
-            if (!field.type || field.transient)
-                continue;
-            if (Reason reason = why_not_sendable(field.type))
-                diagnostics.add(Diagnostic{Code::S3002, field.span,
-                                           quoted(to_string(field.type)) + " is not sendable"}
-                                    .note(*reason));
-        }
-    }
-}
-
-void check_state(Actor const& grain, diagnostics::Diagnostics& diagnostics)
-{
-    for (Field const& field : grain.state) {
-        if (!field.type || field.transient || !field.mutable_)
-            continue;
-        if (Reason reason = why_not_storable(field.type))
-            diagnostics.add(Diagnostic{Code::S3002, field.span,
-                                       quoted(to_string(field.type)) + " cannot be stored"}
-                                .note(*reason)
-                                .suggest("write `@transient` before the field to leave it out"));
-    }
-}
-
 } // namespace
 
 std::optional<std::string> why_not_sendable(TypeRef type)
@@ -169,18 +141,6 @@ std::optional<std::string> why_not_sendable(TypeRef type)
 std::optional<std::string> why_not_storable(TypeRef type)
 {
     return Check{true}.of(type);
-}
-
-void check_sendable(Program& program, diagnostics::Diagnostics& diagnostics)
-{
-    for (Variants const& variants : program.variants) {
-        if (variants.kind == VariantsKind::message)
-            check_message(variants, diagnostics);
-    }
-    for (Actor const& actor : program.actors) {
-        if (actor.grain)
-            check_state(actor, diagnostics);
-    }
 }
 
 } // namespace janus::semantics

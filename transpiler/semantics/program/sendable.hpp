@@ -3,7 +3,6 @@
 //! storable. Pure; any thread.
 #pragma once
 
-#include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
 
 #include <optional>
@@ -17,9 +16,5 @@ std::optional<std::string> why_not_sendable(TypeRef type);
 
 /// The same for the state of a grain: sendable, and outlives the process.
 std::optional<std::string> why_not_storable(TypeRef type);
-
-/// S3002 for fields of messages that are not sendable, and for state of grains that is not
-/// storable and not marked as transient.
-void check_sendable(Program& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

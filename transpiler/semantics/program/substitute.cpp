@@ -2,6 +2,8 @@
 
 #include "semantics/program/program.hpp"
 
+#include <algorithm>
+
 namespace janus::semantics {
 
 TypeRef rebuild_arguments(TypeTable& types, TypeRef type,
@@ -52,6 +54,24 @@ TypeRef substitute(TypeTable& types, TypeRef type, Substitution const& substitut
     }
     return rebuild_arguments(types, type,
                              [&](TypeRef part) { return substitute(types, part, substitution); });
+}
+
+void bind_parameters(TypeRef pattern, TypeRef type, Substitution& found)
+{
+    if (pattern->kind == TypeKind::parameter)
+        found.emplace(pattern->number, type);
+    for (std::size_t at = 0; at < pattern->arguments.size() && at < type->arguments.size(); ++at)
+        bind_parameters(pattern->arguments[at], type->arguments[at], found);
+}
+
+void collect_parameters(TypeRef type, std::vector<TypeRef>& found)
+{
+    if (!type || !type->open)
+        return;
+    if (type->kind == TypeKind::parameter && std::ranges::count(found, type) == 0)
+        found.push_back(type);
+    for (TypeRef const argument : type->arguments)
+        collect_parameters(argument, found);
 }
 
 } // namespace janus::semantics

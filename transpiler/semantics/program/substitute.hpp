@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <unordered_map>
+#include <vector>
 
 namespace janus::semantics {
 
@@ -17,5 +18,9 @@ TypeRef rebuild_arguments(TypeTable& types, TypeRef type,
 /// The arguments of a trait in a type of kind dyn.
 Substitution trait_arguments(TypeRef trait);
 TypeRef substitute(TypeTable& types, TypeRef type, Substitution const& substitution);
+/// Adds to `found` what the type parameters in `pattern` stand for in `type`, which has its shape.
+void bind_parameters(TypeRef pattern, TypeRef type, Substitution& found);
+/// Appends the type parameters that occur in `type` and are not in `found` yet, from left to right.
+void collect_parameters(TypeRef type, std::vector<TypeRef>& found);
 
 } // namespace janus::semantics

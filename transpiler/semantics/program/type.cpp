@@ -215,6 +215,18 @@ std::string trait_name(TypeRef trait)
     return with_arguments(trait->trait->name, trait->arguments);
 }
 
+static bool implies_numeric(TypeRef bound)
+{
+    Trait const& trait = *bound->trait;
+    return (!trait.module && trait.name == "Numeric") ||
+           std::ranges::any_of(trait.supertraits, implies_numeric);
+}
+
+bool is_any_number(TypeRef type)
+{
+    return type->kind == TypeKind::parameter && std::ranges::any_of(type->bounds, implies_numeric);
+}
+
 std::span<TypeRef const> held_types(TypeRef type)
 {
     return type->kind == TypeKind::unique ? type->arguments.first(1) : type->arguments;

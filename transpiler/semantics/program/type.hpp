@@ -92,6 +92,12 @@ inline bool is_numeric(TypeRef type)
 {
     return is_integer(type) || is_float(type);
 }
+/// Whether `type` is a type parameter with the bound `Numeric`, or a bound that builds on it.
+bool is_any_number(TypeRef type);
+inline bool may_be_integer(TypeRef type)
+{
+    return is_integer(type) || is_any_number(type);
+}
 int integer_bits(TypeRef type);
 /// A function type whose parameter is `&mut`.
 inline bool borrows(TypeRef function, std::size_t parameter)

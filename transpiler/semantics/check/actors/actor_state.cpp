@@ -3,7 +3,6 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/state_parts.hpp"
 #include "semantics/declare/stored_names.hpp"
-#include "semantics/environment/zero_value.hpp"
 
 #include <algorithm>
 
@@ -51,11 +50,6 @@ void ActorState::state(ast::StateField const& syntax)
         environment_.report(Code::S2002, name.span,
                             "`" + std::string(name.text) + "` needs a type or a value");
         type = environment_.error_type();
-    } else if (!has_zero_value(environment_, type) &&
-               !(actor_.grain && type->structure == environment_.builtins.reply)) {
-        environment_.report(
-            Diagnostic{Code::S2002, name.span, "`" + to_string(type) + "` has no zero value"}
-                .suggest("give `" + std::string(name.text) + "` an initial value"));
     }
     field.type = type;
     field.mutable_ = var != nullptr;

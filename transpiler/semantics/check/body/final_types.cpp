@@ -2,7 +2,6 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/built_in_traits.hpp"
-#include "semantics/environment/zero_value.hpp"
 
 #include <utility>
 
@@ -21,28 +20,6 @@ TypeRef FinalTypes::finish_type(TypeRef type)
         report(Diagnostic{Code::S2002, span, "the type cannot be inferred here"}.suggest(
             "write the type: `let name: T = …`"));
     return finished;
-}
-
-void FinalTypes::check_literal(Integer& literal)
-{
-    if (!is_integer(literal.type) && literal.type->kind != TypeKind::character)
-        return;
-    int const bits = literal.type->kind == TypeKind::character ? 32 : integer_bits(literal.type);
-    bool const is_signed = is_signed_integer(literal.type);
-    bool const negative = (literal.high >> 63) != 0;
-    bool fits = is_signed || !negative;
-    // All bits from the sign bit up must equal it.
-    int const room = is_signed ? bits - 1 : bits;
-    std::uint64_t const sign = negative ? ~std::uint64_t{0} : 0;
-    if (room < 64)
-        fits = fits && literal.high == sign && ((literal.low ^ sign) >> room) == 0;
-    else if (room < 127)
-        fits = fits && ((literal.high ^ sign) >> (room - 64)) == 0;
-    if (literal.huge)
-        fits = room == 128;
-    if (!fits)
-        report(Diagnostic{Code::S2001, literal.span,
-                          "the literal does not fit `" + to_string(literal.type) + "`"});
 }
 
 /// A widening to a type that was still open may turn out to be none.
@@ -85,17 +62,6 @@ static void check_type_bounds(Environment& environment, Expr const& made)
                         made.span);
 }
 
-/// `array.create[Color](3)`.
-static void check_zeros(Environment& environment, Call const& call)
-{
-    if (call.function->cpp_name != "janus::zeros<>" ||
-        has_zero_value(environment, call.type_arguments[0]))
-        return;
-    std::string const type = "`" + to_string(call.type_arguments[0]) + "`";
-    environment.report(Diagnostic{Code::S2002, call.span, type + " has no zero value"}.suggest(
-        "say what it is filled with: `[value; count]`"));
-}
-
 void FinalTypes::finish()
 {
     environment_.choices.clear();
@@ -120,15 +86,16 @@ void FinalTypes::finish()
             type = finish_type(type);
     for (Expr* expression : body_.nodes)
         if (expression->kind == ExprKind::call)
-            if (auto& call = as<Call>(*expression); call.static_owner)
-                call.static_owner = finish_type(call.static_owner);
+            for (TypeRef* type :
+                 {&as<Call>(*expression).static_owner, &as<Call>(*expression).trait})
+                *type = *type ? finish_type(*type) : nullptr;
     for (PendingBounds const& pending : body_.pending_bounds)
         for (auto const& [wanted, bound] : pending.wanted)
             check_bound(environment_, finish_type(wanted), finish_type(bound), pending.name,
                         pending.span);
     for (Expr const* value : body_.compared)
-        if (!satisfies(environment_, value->type, environment_.builtins.eq) &&
-            value->type->kind != TypeKind::error)
+        if (!satisfies(environment_, value->type, environment_.builtins.eq) ||
+            value->type->kind == TypeKind::void_)
             report(Diagnostic{Code::S0005, value->span,
                               "values of type `" + to_string(value->type) + "` cannot be compared"}
                        .suggest(value->type->kind == TypeKind::parameter
@@ -137,10 +104,6 @@ void FinalTypes::finish()
     for (Expr* expression : body_.nodes) {
         if (expression->kind == ExprKind::convert)
             check_widening(as<Convert>(*expression));
-        else if (expression->kind == ExprKind::integer)
-            check_literal(as<Integer>(*expression));
-        else if (expression->kind == ExprKind::call)
-            check_zeros(environment_, as<Call>(*expression));
         else if (expression->kind == ExprKind::map || expression->kind == ExprKind::construct)
             check_type_bounds(environment_, *expression);
         else if (expression->kind == ExprKind::match) {

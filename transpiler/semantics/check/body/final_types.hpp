@@ -14,7 +14,6 @@ public:
     void finish();
 
 private:
-    void check_literal(Integer& literal);
     void check_widening(Convert& made);
 };
 

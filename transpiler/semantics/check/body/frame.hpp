@@ -49,6 +49,12 @@ struct CallArguments {
     Expr* receiver = nullptr;
     ast::List<ast::Argument> written;
     Span span;
+    std::vector<TypeRef> type_arguments = {}; // of `value.method[T](…)`
+
+    CallArguments on(Expr* other_receiver) const
+    {
+        return {other_receiver, written, span, type_arguments};
+    }
 };
 
 /// The actor or supervisor that `Stack` or `Stack[i64]` in front of `(…)` names.

@@ -50,6 +50,8 @@ Expr* Calls::call(ast::Call const& expression, TypeRef expected)
                                                        : types().from_expression(argument.value))
                 return parts_.messages.whereis(expression, protocol, expected);
         }
+        if (Expr* made = parts_.methods.call_with_type_arguments(expression, *index, expected))
+            return made;
     }
     return call_value(check(callee), {nullptr, expression.arguments, expression.span});
 }

@@ -95,11 +95,10 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
         return misplaced(function, arguments);
     TypeRef const owner = arguments.receiver ? resolve(arguments.receiver->type) : static_owner;
     std::vector<TypeRef> variables;
-    Substitution const substitution =
-        instantiate(function, owner, type_arguments, variables, arguments.span);
+    auto const& written = type_arguments.empty() ? arguments.type_arguments : type_arguments;
+    auto const substitution = instantiate(function, owner, written, variables, arguments.span);
     auto actual = [&](TypeRef type) { return substitute(environment_.types, type, substitution); };
-    TypeRef const declared = result_of(function, arguments.span);
-    TypeRef const result = actual(declared);
+    TypeRef const result = actual(result_of(function, arguments.span));
     // The expected type may fix type parameters before the arguments are looked at.
     if (expected && (!variables.empty() || static_owner) &&
         resolve(result)->kind != TypeKind::parameter &&
@@ -144,6 +143,7 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
     made->arguments = list(values);
     made->type_arguments = list(variables);
     made->static_owner = skip ? nullptr : static_owner;
+    made->trait = is_trait_method(function) ? actual(function.owner->bounds[0]) : nullptr;
     body_.type_lists.push_back(made->type_arguments);
     if (!skip || (owner && owner->kind == TypeKind::slice))
         return made;

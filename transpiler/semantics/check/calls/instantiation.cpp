@@ -4,6 +4,7 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/program/substitute.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -12,6 +13,11 @@ Substitution FunctionCalls::instantiate(Function const& function, TypeRef owner,
                                         std::vector<TypeRef> const& type_arguments,
                                         std::vector<TypeRef>& variables, Span span)
 {
+    if (type_arguments.size() > function.generics.size())
+        report({Code::S2001, span,
+                fmt::format("`{}` takes {} type argument{}, {} given", function.name,
+                            function.generics.size(), function.generics.size() == 1 ? "" : "s",
+                            type_arguments.size())});
     Substitution substitution;
     std::vector<TypeParameter> const& outer =
         environment_.function_syntax[&function].outer_generics;

@@ -99,8 +99,9 @@ Expr* LibraryCalls::duration(Expr* count, ast::Name unit, Span span)
 Expr* LibraryCalls::absolute(Expr* value, Span span)
 {
     TypeRef const type = resolve(value->type);
-    if (!is_numeric(type) && type->structure != environment_.builtins.duration &&
-        type->kind != TypeKind::variable && type->kind != TypeKind::error)
+    if (!is_numeric(type) && !is_any_number(type) &&
+        type->structure != environment_.builtins.duration && type->kind != TypeKind::variable &&
+        type->kind != TypeKind::error)
         return fail(
             Diagnostic{Code::S2001, value->span, "`abs` needs a number, found " + show(type)});
     return intrinsic(Intrinsic::abs, {value}, value->type, span);

@@ -5,16 +5,16 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
 
 /// `x?.f(…)` is `x?.(y => y.f(…))`.
-Expr* Methods::call_optional_member(ast::Call const& expression, ast::Member const& callee)
+Expr* Methods::call_optional_member(ast::Member const& callee, CallArguments const& arguments)
 {
-    return parts_.errors.inside_option(*callee.base, expression.span, [&](Expr* receiver) {
-        return call_method(receiver, callee.name, {receiver, expression.arguments, expression.span},
-                           nullptr);
+    return parts_.errors.inside_option(*callee.base, arguments.span, [&](Expr* receiver) {
+        return call_method(receiver, callee.name, arguments.on(receiver), nullptr);
     });
 }
 
@@ -73,12 +73,38 @@ Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expressi
             .suggest("start it with `" + std::string(base.supervisor->name) + ".start(…)`"));
 }
 
-Expr* Methods::call_member(ast::Call const& expression, ast::Member const& callee, TypeRef expected)
+Expr* Methods::call_with_type_arguments(ast::Call const& expression, ast::Index const& callee,
+                                        TypeRef expected)
+{
+    auto const* const member = ast::get_if<ast::Member>(callee.base);
+    auto const* const name = ast::get_if<ast::NameExpr>(callee.base);
+    if (!member && (!name || find_local(name->name.text)))
+        return nullptr;
+    CallArguments arguments{nullptr, expression.arguments, expression.span};
+    for (ast::IndexArgument const& argument : callee.arguments) {
+        TypeRef const type = argument.type    ? types().read(argument.type)
+                             : argument.value ? types().from_expression(argument.value)
+                                              : nullptr;
+        if (!type)
+            return nullptr;
+        arguments.type_arguments.push_back(type);
+    }
+    if (name)
+        return parts_.own_actor.own_function(name->name, arguments, expected);
+    Expr* const made = call_member(expression, *member, expected, arguments.type_arguments);
+    if (made->kind == ExprKind::call || made->kind == ExprKind::option_chain || is_error(made))
+        return made;
+    return fail(
+        {Code::S2001, callee.span, fmt::format("`{}` takes no type arguments", member->name.text)});
+}
+
+Expr* Methods::call_member(ast::Call const& expression, ast::Member const& callee, TypeRef expected,
+                           std::vector<TypeRef> const& type_arguments)
 {
     ast::Name const name = callee.name;
-    CallArguments const arguments{nullptr, expression.arguments, expression.span};
+    CallArguments const arguments{nullptr, expression.arguments, expression.span, type_arguments};
     if (callee.optional)
-        return call_optional_member(expression, callee);
+        return call_optional_member(callee, arguments);
     if (Expr* made = parts_.library_calls.namespace_call(expression, callee.base, name, expected))
         return made;
     Symbol const base = parts_.lookup.path_symbol(callee.base, name.text);
@@ -104,7 +130,7 @@ Expr* Methods::call_member(ast::Call const& expression, ast::Member const& calle
         return start_declared(named, expression, name);
     if (TypeRef const type = parts_.lookup.path_type(callee.base))
         return type->kind == TypeKind::error ? error_node(expression.span)
-                                             : call_static(type, expression, name, expected);
+                                             : call_static(type, arguments, name, expected);
     if (parts_.own_actor.is_old_state(callee.base))
         return parts_.own_actor.old_state_method(name, arguments);
     if (parts_.own_actor.is_self(callee.base))
@@ -117,20 +143,19 @@ Expr* Methods::call_member(ast::Call const& expression, ast::Member const& calle
         std::any_of(result.methods.begin(), result.methods.end(),
                     [&](Function const* method) { return method->name == name.text; });
     Expr* receiver = of_result ? parts_.channels.check_fallible(callee.base) : check(callee.base);
-    return call_method(receiver, name, {receiver, expression.arguments, expression.span}, expected);
+    return call_method(receiver, name, arguments.on(receiver), expected);
 }
 
-Expr* Methods::call_static(TypeRef type, ast::Call const& expression, ast::Name name,
+Expr* Methods::call_static(TypeRef type, CallArguments const& arguments, ast::Name name,
                            TypeRef expected)
 {
-    CallArguments const arguments{nullptr, expression.arguments, expression.span};
     if (Case const* case_ = parts_.cases.find_case(type, name.text))
         return parts_.cases.case_with_arguments(type, *case_, arguments, false);
     if (name.text == "ok") {
-        if (type->kind == TypeKind::void_ && expression.arguments.empty())
-            return unit(expression.span);
-        if (expression.arguments.size() == 1)
-            return check_as(expression.arguments[0].value, type);
+        if (type->kind == TypeKind::void_ && arguments.written.empty())
+            return unit(arguments.span);
+        if (arguments.written.size() == 1)
+            return check_as(arguments.written[0].value, type);
     }
     std::vector<Function*> candidates;
     for (Function* method : methods_of(environment_, type, name.text))
@@ -139,14 +164,16 @@ Expr* Methods::call_static(TypeRef type, ast::Call const& expression, ast::Name 
     if (!candidates.empty()) {
         Function* chosen = parts_.overloads.choose(candidates, arguments, name.text);
         return chosen ? parts_.function_calls.call_function(*chosen, arguments, expected, {}, type)
-                      : error_node(expression.span);
+                      : error_node(arguments.span);
     }
     std::vector<Function*> const methods = methods_of(environment_, type, name.text);
-    if (!methods.empty() && !expression.arguments.empty()) {
+    if (!methods.empty() && !arguments.written.empty()) {
         // Type.method(value, …)
-        Expr* receiver = check_as(expression.arguments[0].value, type);
-        return call_method(receiver, name,
-                           {receiver, expression.arguments.subspan(1), expression.span}, expected);
+        Expr* receiver = check_as(arguments.written[0].value, type);
+        return call_method(
+            receiver, name,
+            {receiver, arguments.written.subspan(1), arguments.span, arguments.type_arguments},
+            expected);
     }
     return no_function_of_type(type, name);
 }

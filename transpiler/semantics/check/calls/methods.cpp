@@ -85,7 +85,7 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
     if (Expr* made = parts_.library_calls.intrinsic_method(receiver, name, arguments))
         return made;
     if (Expr* whole = parts_.narrowing.as_declared(receiver); whole != receiver)
-        return call_method(whole, name, {whole, arguments.written, arguments.span}, expected);
+        return call_method(whole, name, arguments.on(whole), expected);
     check_unplaced(arguments);
     return parts_.members.no_member(receiver, name);
 }

@@ -16,9 +16,15 @@ public:
     void check_unplaced(CallArguments const& arguments);
     Expr* call_method(Expr* receiver, ast::Name name, CallArguments const& arguments,
                       TypeRef expected);
-    Expr* call_member(ast::Call const& expression, ast::Member const& callee, TypeRef expected);
+    Expr* call_member(ast::Call const& expression, ast::Member const& callee, TypeRef expected,
+                      std::vector<TypeRef> const& type_arguments = {});
+    /// Checks `value.method[T](…)`, or `function[T](…)` of the actor around the call. Returns null
+    /// if the brackets hold a value, as in `self.handlers[0](…)`.
+    Expr* call_with_type_arguments(ast::Call const& expression, ast::Index const& callee,
+                                   TypeRef expected);
     /// `Type.function(…)`, `Type.Case(…)`, `void.ok()`.
-    Expr* call_static(TypeRef type, ast::Call const& expression, ast::Name name, TypeRef expected);
+    Expr* call_static(TypeRef type, CallArguments const& arguments, ast::Name name,
+                      TypeRef expected);
 
 private:
     bool holds_function(TypeRef type, Field const& field);
@@ -30,7 +36,7 @@ private:
     bool is_overruled(Function const& method, Expr* receiver, CallArguments const& arguments);
     Expr* not_dynamic(Function const& method, TypeRef type, ast::Name name);
     Expr* value_method(Expr* receiver, ast::Name name, CallArguments const& arguments);
-    Expr* call_optional_member(ast::Call const& expression, ast::Member const& callee);
+    Expr* call_optional_member(ast::Member const& callee, CallArguments const& arguments);
     Expr* stored_keys(Actor const& grain, ast::Call const& expression, ast::Name name);
     Expr* start_declared(ActorClass const& named, ast::Call const& expression, ast::Name name);
     Expr* no_function_of_type(TypeRef type, ast::Name name);

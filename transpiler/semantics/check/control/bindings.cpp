@@ -3,7 +3,6 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/script_globals.hpp"
 #include "semantics/declare/array_size.hpp"
-#include "semantics/environment/zero_value.hpp"
 
 #include <algorithm>
 
@@ -112,9 +111,6 @@ Stmt* Statements::var(ast::Var const& syntax)
     TypeRef const type = declared      ? declared
                          : made->value ? made->value->type
                                        : environment_.error_type();
-    if (!syntax.value && !has_zero_value(environment_, resolve(type)))
-        report(Diagnostic{Code::S2002, syntax.span, show(type) + " has no zero value"}.suggest(
-            "give `" + std::string(syntax.name.text) + "` an initial value"));
     if (Local const* earlier = body_.scopes.find_in_innermost(syntax.name.text);
         earlier && !earlier->mutable_ && earlier->kind == LocalKind::variable)
         report(Diagnostic{Code::S0008, syntax.name.span,

@@ -26,7 +26,8 @@ Expr* Operators::arithmetic(BinaryOp op, Expr* left, Expr* right, Span span, Spa
                inference_.is_variable(operand_type, VariableKind::floating);
     };
     TypeRef const generic = type->kind == TypeKind::parameter ? type : resolve(right->type);
-    if (generic->kind == TypeKind::parameter && inference_.unify(left->type, right->type) &&
+    if (generic->kind == TypeKind::parameter && op != BinaryOp::concatenate &&
+        inference_.unify(left->type, right->type) &&
         satisfies(environment_, generic, environment_.builtins.numeric))
         return binary_node(op, left, right, span);
     bool const bit_op =

@@ -1,7 +1,7 @@
 #include "semantics/check/expressions/literals.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/check/expressions/format_spec.hpp"
+#include "semantics/program/format_spec.hpp"
 
 #include <utility>
 

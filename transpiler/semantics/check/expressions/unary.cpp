@@ -61,13 +61,13 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
         inverted->operand = operand;
         return inverted;
     }
-    bool const integer = is_integer(type) || inference_.is_variable(type, VariableKind::integer);
+    bool const whole = may_be_integer(type) || inference_.is_variable(type, VariableKind::integer);
     bool const floating = is_float(type) || inference_.is_variable(type, VariableKind::floating);
-    if (auto untyped = integer || floating ? std::nullopt
-                                           : report_untyped(inference_, body_.scopes, {type},
-                                                            environment_.error_type()))
+    if (auto untyped = whole || floating ? std::nullopt
+                                         : report_untyped(inference_, body_.scopes, {type},
+                                                          environment_.error_type()))
         return fail(std::move(*untyped));
-    if (!integer && !(negate && floating))
+    if (!whole && !(negate && floating))
         return fail(Diagnostic{Code::S0005, expression.span,
                                std::string("`") + (negate ? "-" : "~") + "` needs " +
                                    (negate ? "a number" : "an integer") + ", found " + show(type)});
@@ -104,19 +104,21 @@ Expr* Operators::cast(ast::Cast const& expression)
         return error_node(expression.span);
     if (from->kind == TypeKind::unique && resolve(inference_.deep(from->arguments[0])) == target)
         return convert(Conversion::unwrap_unique, operand, target);
-    bool const to_number = is_numeric(target) || target->kind == TypeKind::character;
+    bool const to_number =
+        is_numeric(target) || is_any_number(target) || target->kind == TypeKind::character;
     if (to_number && from->kind == TypeKind::variants && from->variants->payload_free) {
         operand = convert(Conversion::enum_number, operand, scalar(TypeKind::i32));
         from = scalar(TypeKind::i32);
     }
     if (inference_.is_variable(from, VariableKind::integer) && operand->kind == ExprKind::integer &&
-        is_integer(target))
+        may_be_integer(target))
         inference_.unify(from, target);
     else if (from->kind == TypeKind::variable)
         from = parts_.final_types.finish_type(from), inference_.unify(operand->type, from);
     if (resolve(operand->type) == target)
         return operand;
-    bool const from_number = is_numeric(from) || from->kind == TypeKind::character ||
+    bool const from_number = is_numeric(from) || is_any_number(from) ||
+                             from->kind == TypeKind::character ||
                              (from->kind == TypeKind::boolean && is_integer(target));
     if (to_number && from_number)
         return convert(Conversion::cast, operand, target);

@@ -101,8 +101,8 @@ Expr* Channels::channel_of(ast::Call const& expression, TypeRef expected)
         need_service(expression.callee->span, "channels");
     TypeRef const type = environment_.types.structure(environment_.builtins.channel,
                                                       {any_or_integer(expression.span)});
-    return parts_.methods.call_static(type, expression, ast::Name{"new", expression.span},
-                                      expected);
+    return parts_.methods.call_static(type, {nullptr, expression.arguments, expression.span},
+                                      ast::Name{"new", expression.span}, expected);
 }
 
 } // namespace janus::semantics

@@ -1,4 +1,4 @@
-#include "semantics/check/expressions/format_spec.hpp"
+#include "semantics/program/format_spec.hpp"
 
 namespace janus::semantics {
 

@@ -1,0 +1,12 @@
+//! The signatures of the C functions that janusc declares itself.
+#pragma once
+
+#include "diagnostics/diagnostics.hpp"
+#include "semantics/program/program.hpp"
+
+namespace janus::semantics {
+
+/// Reports (S2032) each parameter and result of such a function whose type C does not have.
+void check_c_functions(Program const& program, diagnostics::Diagnostics& diagnostics);
+
+} // namespace janus::semantics

@@ -1,0 +1,57 @@
+#include "semantics/analyse/imported_methods.hpp"
+
+#include "semantics/program/walk.hpp"
+
+#include <fmt/format.h>
+
+namespace janus::semantics {
+
+namespace {
+
+class ImportedMethods final : public Visitor {
+public:
+    ImportedMethods(Module const& module, diagnostics::Diagnostics& diagnostics)
+        : module_(module), diagnostics_(diagnostics)
+    {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        Function const* const method =
+            slot->kind == ExprKind::call ? as<Call>(*slot).function : nullptr;
+        if (method && method->kind == FunctionKind::method && method->module &&
+            !sees(module_, *method->module))
+            diagnostics_.add(
+                diagnostics::Diagnostic{
+                    diagnostics::Code::S4004, slot->span,
+                    fmt::format("`{}` is declared in `{}`, which `{}` does not import",
+                                method->name, method->module->path, module_.path)}
+                    .suggest("import that module, or move the `impl` to one that is imported")
+                    .at(method->span, "declared here"));
+        for_each_child(*slot, *this);
+    }
+
+private:
+    Module const& module_;
+    diagnostics::Diagnostics& diagnostics_;
+};
+
+} // namespace
+
+void check_imported_methods(Program& program, diagnostics::Diagnostics& diagnostics)
+{
+    if (program.modules.size() == 1)
+        return;
+    for (Function& function : program.functions)
+        if (function.module && function.kind != FunctionKind::closure)
+            ImportedMethods{*function.module, diagnostics}.visit_function(function);
+    for (Actor& actor : program.actors) {
+        ImportedMethods check{*actor.module, diagnostics};
+        for_each_root(actor, check);
+    }
+    for (Global& global : program.globals)
+        if (global.module && global.initial)
+            ImportedMethods{*global.module, diagnostics}.visit(global.initial);
+}
+
+} // namespace janus::semantics

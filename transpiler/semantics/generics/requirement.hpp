@@ -1,0 +1,80 @@
+//! Requirements: what a piece of code needs of the types that it uses. Plain and generic code have
+//! the same ones. Those of generic code mention its type parameters, so they are checked again for
+//! each instance (docs/decisions/0104-requirements-are-checked-for-each-instance.md).
+#pragma once
+
+#include "semantics/program/program.hpp"
+
+#include <string_view>
+#include <variant>
+#include <vector>
+
+namespace janus::semantics {
+
+/// Unless a need says otherwise, it is about one type.
+namespace need {
+
+struct ZeroValue {
+    std::string_view variable; // the variable that has no initial value; empty for list elements
+};
+struct Sendable {};
+struct Storable {
+    bool may_be_transient = false; // `@transient` would lift the requirement
+};
+/// The type's range includes a literal.
+struct FitsLiteral {
+    Integer const* literal = nullptr;
+};
+/// An operator on a `T: Numeric` is defined for integers only.
+struct IntegerOperand {
+    std::string_view operation;
+};
+struct Printable {
+    std::string_view format; // of `{value:format}`; empty if there is none
+};
+struct JsonEncodable {};
+struct JsonDecodable {};
+/// The type is on the error side of a `T ! E`.
+struct ErrorType {};
+/// The first type implements the second, a trait.
+struct Bound {
+    std::string_view required_by;
+};
+/// The first type becomes a `&dyn` of the second, so each method of its impl may be called.
+struct TraitObject {};
+/// The types are `Self`, the trait and the type arguments of the method, which is called.
+struct TraitMethod {
+    Function const* method = nullptr;
+};
+/// A generic definition is used with these types, in the order of `parameters_of`.
+struct Instance {
+    Entity const* generic = nullptr;
+};
+/// A method is called on a value of the type that cannot be changed. For a method of a trait, the
+/// second type is the trait.
+struct UnchangedReceiver {
+    Function const* method = nullptr;
+    Expr const* receiver = nullptr;
+};
+
+} // namespace need
+
+using Need = std::variant<need::ZeroValue, need::Sendable, need::Storable, need::FitsLiteral,
+                          need::IntegerOperand, need::Printable, need::JsonEncodable,
+                          need::JsonDecodable, need::ErrorType, need::Bound, need::TraitObject,
+                          need::TraitMethod, need::Instance, need::UnchangedReceiver>;
+
+struct Requirement {
+    Need need;
+    std::vector<TypeRef> types;
+    Span span; // of the code that has the need
+};
+
+/// A function, type, actor, supervisor or module-level variable, with all that it requires.
+struct Definition {
+    Entity const* entity = nullptr;
+    std::vector<TypeRef> parameters;
+    std::vector<Requirement> requirements;
+};
+
+} // namespace janus::semantics

@@ -1,0 +1,274 @@
+#include "semantics/generics/requirement_rules.hpp"
+
+#include "semantics/environment/built_in_traits.hpp"
+#include "semantics/environment/dynamic_methods.hpp"
+#include "semantics/environment/zero_value.hpp"
+#include "semantics/generics/collect_requirements.hpp"
+#include "semantics/program/format_spec.hpp"
+#include "semantics/program/json_support.hpp"
+#include "semantics/program/literal_range.hpp"
+#include "semantics/program/sendable.hpp"
+#include "semantics/program/value_parts.hpp"
+
+#include <fmt/format.h>
+
+namespace janus::semantics {
+
+namespace {
+
+/// The rules that look at one type and nothing else.
+class TypeRules {
+public:
+    using Problem = std::optional<Diagnostic>;
+
+    TypeRules(TypeTable& types, TypeRef type, Span span) : types_(types), type_(type), span_(span)
+    {}
+
+    Problem operator()(need::ZeroValue const& need) const
+    {
+        Problem found = because(why_no_zero_value(types_, type_), Code::S2002, "has no zero value");
+        if (!found)
+            return found;
+        std::erase(found->notes, found->message);
+        return found->suggest(need.variable.empty()
+                                  ? "say what it is filled with: `[value; count]`"
+                                  : fmt::format("give `{}` an initial value", need.variable));
+    }
+
+    Problem operator()(need::Sendable) const
+    {
+        return because(why_not_sendable(type_), Code::S3002, "is not sendable");
+    }
+
+    Problem operator()(need::Storable const& need) const
+    {
+        Problem found = because(why_not_storable(type_), Code::S3002, "cannot be stored");
+        if (found && need.may_be_transient)
+            found->suggest("write `@transient` before the field to leave it out");
+        return found;
+    }
+
+    Problem operator()(need::FitsLiteral const& need) const
+    {
+        if (literal_fits(*need.literal, type_))
+            return std::nullopt;
+        return problem(Code::S2001, fmt::format("the literal does not fit `{}`", name()));
+    }
+
+    Problem operator()(need::IntegerOperand const& need) const
+    {
+        if (is_integer(type_) || type_->kind == TypeKind::character || is_unknown())
+            return std::nullopt;
+        return problem(Code::S0005,
+                       fmt::format("`{}` needs an integer, found `{}`", need.operation, name()));
+    }
+
+    Problem operator()(need::JsonEncodable) const
+    {
+        return because(why_not_json_encodable(types_, type_), Code::S2030,
+                       "cannot be written as JSON");
+    }
+
+    Problem operator()(need::JsonDecodable) const
+    {
+        return because(why_not_json_decodable(types_, type_), Code::S2030,
+                       "cannot be read from JSON");
+    }
+
+    Problem operator()(need::ErrorType) const
+    {
+        if (is_error_type(type_) || is_unknown())
+            return std::nullopt;
+        return problem(Code::S2001, fmt::format("`{}` is not an error type", name()))
+            .note("the second type of a result must be an error type")
+            .suggest("declare one with `error Name { … }`");
+    }
+
+    template <class Other> Problem operator()(Other const&) const { return std::nullopt; }
+
+private:
+    std::string name() const { return to_string(type_); }
+
+    bool is_unknown() const
+    {
+        return type_->kind == TypeKind::parameter || type_->kind == TypeKind::error;
+    }
+
+    Diagnostic problem(Code code, std::string message) const
+    {
+        return {code, span_, std::move(message)};
+    }
+
+    Problem because(std::optional<std::string> reason, Code code, std::string_view lack) const
+    {
+        if (!reason)
+            return std::nullopt;
+        return problem(code, fmt::format("`{}` {}", name(), lack)).note(std::move(*reason));
+    }
+
+    TypeTable& types_;
+    TypeRef type_;
+    Span span_;
+};
+
+/// The rules that involve impls. An impl may be generic, and so bring requirements of its own.
+class ImplRules {
+public:
+    ImplRules(Environment& environment, ChangingCalls const& changing,
+              Requirement const& requirement)
+        : environment_(environment), changing_(changing), types_(requirement.types),
+          type_(types_[0]), span_(requirement.span)
+    {}
+
+    void operator()(need::Printable const& need)
+    {
+        if (std::string wrong = wrong_format(need.format, type_); !wrong.empty())
+            return fail({Code::S2001, span_, std::move(wrong)});
+        use_own_operations(environment_.builtins.display);
+        use_own_operations(environment_.builtins.show);
+    }
+
+    void operator()(need::Bound const& need)
+    {
+        TypeRef const trait = types_[1];
+        if (!implements(trait))
+            return fail(unsatisfied(trait, need.required_by));
+        if (is_built_in(*trait->trait))
+            return use_built_in_trait(*trait->trait);
+        if (auto const found = find_impl(environment_, type_, trait))
+            for (TypeParameter const& parameter : found->impl->generics)
+                for (TypeRef const bound : parameter.type->bounds)
+                    follow(need, {substitute(environment_.types, parameter.type, found->arguments),
+                                  substitute(environment_.types, bound, found->arguments)});
+        for (TypeRef const super : supertraits(trait))
+            follow(need::Bound{trait->trait->name}, {type_, super});
+    }
+
+    void operator()(need::TraitObject)
+    {
+        TypeRef const trait = types_[1];
+        follow(need::Bound{"&dyn"}, types_);
+        for (Function const* const method : trait->trait->methods)
+            if (is_dynamic(*method))
+                if (Function const* const own = implementation(*method, trait))
+                    outcome.consequences.push_back(instance_of(*own, type_, {}, span_));
+        for (TypeRef const super : supertraits(trait))
+            if (!is_built_in(*super->trait))
+                follow(need::TraitObject{}, {type_, super});
+    }
+
+    void operator()(need::TraitMethod const& need)
+    {
+        Function const& method = *need.method;
+        if (type_->kind == TypeKind::dyn && implies(*type_->trait, *types_[1]->trait)) {
+            if (!is_dynamic(method))
+                fail(Diagnostic{Code::S2001, span_,
+                                fmt::format("`{}` cannot be called through `{}`", method.name,
+                                            to_string(type_))}
+                         .note("it has type parameters, mentions `Self` or takes no `self`"));
+            return;
+        }
+        Function const* const own = implementation(method, types_[1]);
+        if (!own)
+            return fail(unsatisfied(types_[1], method.name));
+        outcome.consequences.push_back(
+            instance_of(*own, type_, std::span{types_}.subspan(2), span_));
+    }
+
+    void operator()(need::UnchangedReceiver const& need)
+    {
+        if (changing_.changes(*need.method, type_, types_.size() > 1 ? types_[1] : nullptr))
+            fail(cannot_change(*need.method, *need.receiver));
+    }
+
+    template <class Other> void operator()(Other const&) {}
+
+    RequirementOutcome outcome;
+
+private:
+    void fail(Diagnostic problem) { outcome.problem = std::move(problem); }
+
+    void follow(Need need, std::vector<TypeRef> types)
+    {
+        outcome.consequences.push_back({need, std::move(types), span_});
+    }
+
+    /// An impl of a subtrait does not provide the methods of its supertraits.
+    bool implements(TypeRef trait) const
+    {
+        bool const needs_impl = !is_built_in(*trait->trait) && !trait->trait->methods.empty() &&
+                                type_->kind != TypeKind::dyn && type_->kind != TypeKind::never;
+        return needs_impl ? find_impl(environment_, type_, trait).has_value()
+                          : satisfies(environment_, type_, trait);
+    }
+
+    Diagnostic unsatisfied(TypeRef trait, std::string_view required_by) const
+    {
+        return Diagnostic{
+            Code::S2003, span_,
+            fmt::format("type `{}` does not satisfy trait bound `{}` required by `{}`",
+                        to_string(type_), trait_name(trait), required_by)}
+            .suggest(missing_impl(environment_, type_, trait->trait));
+    }
+
+    std::vector<TypeRef> supertraits(TypeRef trait) const
+    {
+        std::vector<TypeRef> found;
+        for (TypeRef const super : trait->trait->supertraits)
+            found.push_back(substitute(environment_.types, super, trait_arguments(trait)));
+        return found;
+    }
+
+    Function const* implementation(Function const& method, TypeRef trait) const
+    {
+        auto const found = find_impl(environment_, type_, trait);
+        return found ? method_of(*found->impl, method) : nullptr;
+    }
+
+    void use_built_in_trait(Trait const& trait)
+    {
+        use_own_operations(&trait);
+        if (&trait == environment_.builtins.hash)
+            use_own_operations(environment_.builtins.eq);
+    }
+
+    /// Comparing, hashing or printing a value calls the methods that its parts have for that.
+    void use_own_operations(Trait const* trait)
+    {
+        find_rejected_part(environment_.types, type_, [&](ValuePart part) -> PartVerdict {
+            if (Function const* const own = own_operation(environment_, part.type, trait)) {
+                outcome.consequences.push_back(instance_of(*own, part.type, {}, span_));
+                return AcceptPart{};
+            }
+            bool const is_opaque = is_handle(part.type) || part.type->kind == TypeKind::dyn ||
+                                   part.type->kind == TypeKind::function;
+            return is_opaque ? PartVerdict{AcceptPart{}} : InspectPart{};
+        });
+    }
+
+    Environment& environment_;
+    ChangingCalls const& changing_;
+    std::vector<TypeRef> const& types_;
+    TypeRef type_;
+    Span span_;
+};
+
+} // namespace
+
+std::optional<Diagnostic> check_types(Environment& environment, Requirement const& requirement)
+{
+    return std::visit(TypeRules{environment.types, requirement.types[0], requirement.span},
+                      requirement.need);
+}
+
+RequirementOutcome check_requirement(Environment& environment, ChangingCalls const& changing,
+                                     Requirement const& requirement)
+{
+    if (std::optional<Diagnostic> problem = check_types(environment, requirement))
+        return {std::move(problem), {}};
+    ImplRules rules{environment, changing, requirement};
+    std::visit(rules, requirement.need);
+    return std::move(rules.outcome);
+}
+
+} // namespace janus::semantics

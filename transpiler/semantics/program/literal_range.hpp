@@ -1,0 +1,11 @@
+//! Whether an integer literal is a value of a type.
+#pragma once
+
+#include "semantics/program/expression.hpp"
+
+namespace janus::semantics {
+
+/// Returns false if `type` is an integer type or `char` whose range does not include the literal.
+bool literal_fits(Integer const& literal, TypeRef type);
+
+} // namespace janus::semantics
