@@ -21,6 +21,48 @@ printf 'out/a\\ b\\#$$.stamp: \\\n  %s/src/app.jan \\\n  %s/src/chat/room.jan\n'
 diff wanted.d out/app.d || fail "the depfile differs"
 ls -A out | grep -q tmp && fail "a temporary file stays behind"
 
+# A module that is translated on its own must be told that a method of its trait may change `self`.
+cat >src/service.jan <<'JAN'
+pub trait Store { func put(self) }
+pub struct Service[S] { store: S }
+impl[S: Store] Service[S] { func add(self) do self.store.put() end }
+JAN
+cat >src/memory.jan <<'JAN'
+import service
+struct Memory { count: i64 }
+impl Store for Memory { func put(self) do self.count += 1 end }
+func main() do
+    var service = Service { store: Memory { count: 0 } }
+    service.add()
+end
+JAN
+run compile src/memory.jan --module-root src --out-dir apart
+expect_code 1 'error[S2031]' 'func put(&mut self'
+sed -i 's/put(self)/put(\&mut self)/' src/service.jan
+for module in memory service; do
+    run compile src/$module.jan --module-root src --out-dir apart
+    expect_code 0
+done
+grep -qF 'add(Service<S>& self)' apart/service.jan.hpp || fail "add cannot change its receiver"
+
+# A direct call of a method needs an import of its impl.
+echo 'pub func four() -> i64 do 2.twice() end' >src/user.jan
+printf 'import user\nimpl i64 { func twice(self) -> i64 do self * 2 end }\n' >src/numbers.jan
+run check src/numbers.jan --module-root src
+expect_code 1 'error[S4004]' 'which `user` does not import'
+
+# A task that captures a `T` takes turns with its spawner if that `T` is a view.
+for argument in numbers 'numbers[0..<1] as []i64'; do
+    cat >src/task.jan <<JAN
+func beside[T](value: T) do nursery do spawn do println(value) end end end
+func main() do var numbers = [1]; beside($argument) end
+JAN
+    run emit src/task.jan
+    expect_code 0
+    echo "$argument: $(grep -c spawn_sharing output)"
+done >sharing
+diff - sharing <<<$'numbers: 0\nnumbers[0..<1] as []i64: 1' || fail "a task shares a view"
+
 # Nothing changes on disk if nothing changes in the text.
 touch -d '2020-01-01' out/app.jan.hpp out/app.jan.cpp
 run compile src/app.jan --module-root src --out-dir out

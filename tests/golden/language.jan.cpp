@@ -250,8 +250,8 @@ janus::Task<> main_()
     janus::println(value_3, total<janus::String>(janus::List<janus::String>{"b", "a"}));
     janus::println(depth(Node{"r", janus::List<Node>{Node{"c", janus::List<Node>{}}}}));
     Stack<std::int64_t> s{janus::List<std::int64_t>{1}};
-    put(s, std::int64_t{5});
-    janus::Option<std::int64_t> value_4 = top(s);
+    put<std::int64_t>(s, std::int64_t{5});
+    janus::Option<std::int64_t> value_4 = top<std::int64_t>(s);
     janus::println(value_4, s);
     janus::Result<std::int64_t, janus::Error> attempt = open(7);
     std::int64_t value_5{};

@@ -232,17 +232,38 @@ template <> struct janus::actor_traits<language::Act> {
     static constexpr std::string_view name = "language.Act";
 };
 
+template <class Subtrait> struct janus::Impl<language::Area, janus::Dyn<Subtrait>> {
+    static std::int32_t area(janus::Dyn<Subtrait> const& self)
+    {
+        return self->area_();
+    }
+    static std::int32_t twice(janus::Dyn<Subtrait> const& self)
+    {
+        return self->twice_();
+    }
+};
+
+template <> struct janus::Impl<language::Area, language::Sq> {
+    static constexpr std::int32_t (*area)(language::Sq const&) = &language::area;
+    static constexpr std::int32_t (*twice)(language::Sq const&) = &language::twice;
+};
+
+template <> struct janus::Impl<language::Area, language::Rc> {
+    static constexpr std::int32_t (*area)(language::Rc const&) = &language::area;
+    static constexpr std::int32_t (*twice)(language::Rc const&) = &language::twice;
+};
+
 namespace language {
 
 template <class T> struct Area::Of final : Area {
     explicit Of(std::shared_ptr<T> held) : object(std::move(held)) {}
     std::int32_t area_() override
     {
-        return area(*object);
+        return janus::Impl<Area, T>::area(*object);
     }
     std::int32_t twice_() override
     {
-        return twice(*object);
+        return janus::Impl<Area, T>::twice(*object);
     }
 
     std::shared_ptr<T> object;
@@ -251,7 +272,7 @@ template <class T> struct Area::Of final : Area {
 template <class T>
 std::int32_t show(T const& x)
 {
-    return janus::add(area(x), 1);
+    return janus::add(janus::Impl<Area, T>::area(x), 1);
 }
 
 template <class T>

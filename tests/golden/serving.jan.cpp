@@ -6,7 +6,7 @@
 namespace serving {
 
 // Only a handler that shares nothing is served in parallel.
-janus::Task<janus::Result<void, janus::Error>> serve_alone(
+janus::Task<janus::Result<janus::Unit, janus::Error>> serve_alone(
     janus::HttpServer server,
     janus::String greeting)
 {
@@ -21,14 +21,14 @@ janus::Task<janus::Result<void, janus::Error>> serve_alone(
                     co_return janus::http_response(200, greeting_2, "text/plain; charset=utf-8");
                 }(greeting);
             }, janus::Handling::in_parallel);
-    janus::Result<void, janus::NetError> result = co_await serve_task;
+    janus::Result<janus::Unit, janus::NetError> result = co_await serve_task;
     if (result.is_error()) {
         co_return std::move(result).failure();
     }
     co_return janus::ok;
 }
 
-janus::Task<janus::Result<void, janus::Error>> serve_counting(janus::HttpServer server)
+janus::Task<janus::Result<janus::Unit, janus::Error>> serve_counting(janus::HttpServer server)
 {
     auto requests = std::make_shared<std::int64_t>(0);
     auto serve_task =
@@ -43,7 +43,7 @@ janus::Task<janus::Result<void, janus::Error>> serve_counting(janus::HttpServer 
                     co_return janus::http_json(*requests_2, std::int64_t{200});
                 }(requests);
             });
-    janus::Result<void, janus::NetError> result = co_await serve_task;
+    janus::Result<janus::Unit, janus::NetError> result = co_await serve_task;
     if (result.is_error()) {
         co_return std::move(result).failure();
     }

@@ -6,9 +6,9 @@
 
 namespace serving {
 
-janus::Task<janus::Result<void, janus::Error>> serve_alone(
+janus::Task<janus::Result<janus::Unit, janus::Error>> serve_alone(
     janus::HttpServer server,
     janus::String greeting);
-janus::Task<janus::Result<void, janus::Error>> serve_counting(janus::HttpServer server);
+janus::Task<janus::Result<janus::Unit, janus::Error>> serve_counting(janus::HttpServer server);
 
 }  // namespace serving

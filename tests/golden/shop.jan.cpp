@@ -79,7 +79,7 @@ void Shop::handle(StockMsg& message)
 }
 
 // | Add { item, count, reply } =>
-void Shop::on_Add(janus::String item, std::int64_t count, janus::Reply<void> reply)
+void Shop::on_Add(janus::String item, std::int64_t count, janus::Reply<janus::Unit> reply)
 {
     // What is there already counts too.
     stock.set(item, janus::add(stock.get(item).unwrap_or(0), count));
@@ -115,14 +115,14 @@ janus::List<janus::ChildSpec> Watch::children() const
     };
 }
 
-janus::Task<janus::Result<void>> main_()
+janus::Task<janus::Result<janus::Unit>> main_()
 {
     auto starting = janus::start<Watch>(std::int64_t{10});
     janus::SupervisorRef watch = co_await starting;
     janus::ActorRef<AuditMsg> audit = watch.child<AuditMsg>("Audit");
     janus::ActorRef<StockMsg> shop = janus::grain<Shop>(janus::String("Bern"), std::int64_t{1});
-    janus::Asking<void> asking = shop.ask(StockMsg::Add{"bread", 2, {}});
-    janus::Result<void> answer = co_await asking;
+    janus::Asking<janus::Unit> asking = shop.ask(StockMsg::Add{"bread", 2, {}});
+    janus::Result<janus::Unit> answer = co_await asking;
     if (answer.is_error()) {
         co_return std::move(answer).failure();
     }

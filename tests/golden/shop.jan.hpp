@@ -13,7 +13,7 @@ struct StockMsg {
     struct Add {
         janus::String item;
         std::int64_t count;
-        janus::Reply<void> reply;
+        janus::Reply<janus::Unit> reply;
 
         friend bool operator==(Add const&, Add const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
@@ -135,7 +135,7 @@ public:
 
 private:
     void handle(StockMsg& message);
-    void on_Add(janus::String item, std::int64_t count, janus::Reply<void> reply);
+    void on_Add(janus::String item, std::int64_t count, janus::Reply<janus::Unit> reply);
     void on_Take(janus::String item, janus::Reply<bool> reply);
     void on_List(janus::Reply<janus::List<std::tuple<janus::String, std::int64_t>>> reply);
 

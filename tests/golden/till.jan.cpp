@@ -156,7 +156,7 @@ janus::Result<std::int64_t, PayError> retry(
     }
 }
 
-janus::Task<janus::Result<void>> main_()
+janus::Task<janus::Result<janus::Unit>> main_()
 {
     janus::ActorRef<LogMsg> log = janus::spawn<Log>();
     janus::ActorRef<TillMsg> till = janus::spawn<Till>(log);

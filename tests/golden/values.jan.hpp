@@ -150,8 +150,8 @@ struct Point {
 
 template <class A, class B>
 struct Pair {
-    A a;
-    B b;
+    A a{};
+    B b{};
 
     friend bool operator==(Pair const&, Pair const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)

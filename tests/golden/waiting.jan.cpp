@@ -215,9 +215,9 @@ janus::Task<std::int64_t> twice(
     janus::Function<janus::Task<std::int64_t>(std::int64_t)> f,
     std::int64_t n)
 {
-    janus::Task<std::int64_t> call = f(n);
+    auto call = f(n);
     std::int64_t result = co_await call;
-    janus::Task<std::int64_t> call_2 = f(janus::add(n, 1));
+    auto call_2 = f(janus::add(n, 1));
     std::int64_t result_2 = co_await call_2;
     co_return janus::add(result, result_2);
 }

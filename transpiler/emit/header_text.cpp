@@ -2,6 +2,7 @@
 
 #include "emit/class_text.hpp"
 #include "emit/declaration_text.hpp"
+#include "emit/impl_text.hpp"
 #include "emit/runtime_headers.hpp"
 #include "emit/source_text.hpp"
 #include "emit/template_engine.hpp"
@@ -10,6 +11,7 @@
 #include "emit/writer.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::emit {
@@ -120,6 +122,19 @@ void template_bodies(Writer& writer, cpp::Unit const& unit)
     }
 }
 
+/// If the first include of a header includes that header in turn, the inner copy must be the one
+/// that counts. `#pragma once` would skip it.
+std::string guard_text(cpp::Unit const& unit)
+{
+    if (!unit.is_reentered)
+        return "#pragma once";
+    std::string name = unit.name_space;
+    std::ranges::replace(name, ':', '_');
+    return fmt::format(
+        "#include <{0}.jan.hpp>\n\n#ifndef JANUS_MODULE_{1}\n#define JANUS_MODULE_{1}",
+        unit.includes.front(), name);
+}
+
 } // namespace
 
 HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, LineNames lines,
@@ -140,6 +155,8 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
     }
     for (cpp::Supervisor const& supervisor : unit.supervisors)
         append(traits, supervisor_traits_text(supervisor));
+    for (cpp::Impl const& impl : unit.impls)
+        append(traits, impl_text(impl));
     std::string declarations = prototypes_text(unit);
     append(declarations, globals_text(unit));
     append(declarations, classes_text(unit));
@@ -148,6 +165,9 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
     append(body, facts);
     append(body, in_namespace(unit.name_space, declarations));
     append(body, traits);
+    for (std::string const& include : unit.late_includes)
+        append(body, "#include <" + include + ".jan.hpp>\n");
+
     Writer writer(sources, lines);
     template_bodies(writer, unit);
     std::string const bodies = writer.take();
@@ -159,14 +179,14 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
         includes += "#include <" + include + ".jan.hpp>\n";
     for (std::string const& include : unit.foreign_headers)
         includes += "#include \"" + include + "\"\n";
-    if (!unit.foreign_functions.empty())
-        includes += "\n" + lines_text(unit.foreign_functions);
+
     HeaderText made;
     made.text = render("header.hpp.in", {{"version", std::string(version)},
                                          {"source", unit.module_path + ".jan"},
                                          {"doc", lines_text(unit.doc)},
+                                         {"guard", guard_text(unit)},
                                          {"includes", includes},
-                                         {"body", body}});
+                                         {"body", unit.is_reentered ? body + "\n#endif\n" : body}});
     made.lines = writer.take_marked();
     auto const before = made.text.begin() + static_cast<std::ptrdiff_t>(made.text.rfind(bodies));
     auto const lines_before =

@@ -66,11 +66,13 @@ std::string trait_object_text(cpp::DataType const& trait)
     std::string text = head + "template <class " + trait.held + "> struct " + name +
                        "::Of final : " + name + " {\n    explicit Of(std::shared_ptr<" +
                        trait.held + "> held) : object(std::move(held)) {}\n";
-    for (cpp::Function const& method : trait.methods) {
+    for (std::size_t at = 0; at < trait.methods.size(); ++at) {
+        cpp::Function const& method = trait.methods[at];
         cpp::Function member = member_of(method);
         member.suffix = " override";
         text += function_text("    " + signature_text(member, false, "", 4), "    ",
-                              method.name + "(" + arguments_text(method, "*object") + ")");
+                              trait.method_impls[at] + "::" + method.name + "(" +
+                                  arguments_text(method, "*object") + ")");
     }
     return text + "\n    std::shared_ptr<" + trait.held + "> object;\n};\n";
 }

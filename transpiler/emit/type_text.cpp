@@ -3,6 +3,7 @@
 #include "emit/declaration_text.hpp"
 #include "emit/template_engine.hpp"
 #include "emit/trait_text.hpp"
+#include "lowering/values/literals.hpp"
 
 #include <algorithm>
 
@@ -211,6 +212,25 @@ std::string defaults_fact(cpp::DataType const& type)
                : list_text("static constexpr std::string_view defaults[]{", names, "};", 4);
 }
 
+/// The fields and cases that have another name in JSON.
+std::string json_names_fact(cpp::DataType const& type)
+{
+    std::vector<std::string> names;
+    auto const add = [&](std::string const& prefix, auto const& parts) {
+        for (auto const& part : parts)
+            if (!part.json_name.empty())
+                names.push_back("{" + quoted_name(prefix + part.stored_name) + ", " +
+                                lowering::quoted(part.json_name) + "}");
+    };
+    add("", type.fields);
+    add("", type.cases);
+    for (cpp::Case const& one : type.cases)
+        add(one.stored_name + ".", one.fields);
+    return names.empty()
+               ? ""
+               : list_text("static constexpr janus::RenamedInJson json_names[]{", names, "};", 4);
+}
+
 std::string facts_of(cpp::DataType const& type)
 {
     std::string facts = type.error ? "static constexpr bool is_error = true;\n" : "";
@@ -234,7 +254,7 @@ std::string facts_of(cpp::DataType const& type)
                                count + "> cases{{",
                            items, "}};", 4);
     }
-    return facts + defaults_fact(type);
+    return facts + defaults_fact(type) + json_names_fact(type);
 }
 
 } // namespace

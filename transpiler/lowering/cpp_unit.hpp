@@ -25,6 +25,7 @@ struct Field {
     std::string made_by = {};   // a static function of the type, which `initial` calls
     bool local = false;         // a function: part of the value, but without a stored form
     bool has_default = false;   // that the program wrote
+    std::string json_name = {}; // empty: as in Janus
 };
 
 struct Function {
@@ -49,6 +50,7 @@ struct Case {
     std::string name;
     std::string stored_name;
     std::string stored_as; // as of a Field
+    std::string json_name; // empty: as in Janus
     std::vector<Field> fields;
     std::string reply_field; // empty: none
     std::string number;      // enums: the value
@@ -71,6 +73,7 @@ struct DataType {
     std::vector<Field> fields;
     std::vector<Case> cases;
     std::vector<Function> methods; // static ones; traits: the virtual ones
+    Lines method_impls;            // traits: for each method, the `janus::Impl` that has it
     std::string held;              // traits: what their `Of` calls the type of the object
     bool error = false;
     bool message = false;
@@ -78,6 +81,25 @@ struct DataType {
     bool foreign = false;         // C++ declares it; only what the runtime must know is said
     bool compares_itself = false; // with `janus_equal`
     bool compares_late = false;   // its fields can only be compared once all types are known
+};
+
+/// A member of an `Impl`, spelled as code outside of every namespace sees it.
+struct ImplMethod {
+    enum class Form : std::uint8_t {
+        pointer,        // to the function `target`
+        returning_unit, // the same, for a `void` function whose generic callers expect a value
+        virtual_call,   // of the member `target` of a `&dyn`
+    };
+    Form form{};
+    Function signature;
+    std::string target;
+};
+
+/// A specialisation of `janus::Impl`: the methods with which one type implements one trait.
+struct Impl {
+    std::string template_head;
+    std::string specialisation; // "janus::Impl<shapes::Shape, shapes::Disc>"
+    std::vector<ImplMethod> methods;
 };
 
 struct Actor {
@@ -165,18 +187,21 @@ struct Test {
 };
 
 struct Unit {
-    std::string module_path;           // "chat/room.jan"
-    std::string name_space;            // "chat::room"
-    Lines doc;                         // //! of the module
-    std::vector<std::string> includes; // modules whose headers the header needs
-    Lines foreign_declarations;        // types of siblings it only refers to
+    std::string module_path;                // "chat/room.jan"
+    std::string name_space;                 // "chat::room"
+    Lines doc;                              // //! of the module
+    std::vector<std::string> includes;      // modules whose headers the header needs
+    Lines foreign_declarations;             // types of siblings it only refers to
+    std::vector<std::string> late_includes; // modules that only the bodies of its templates need
+    bool is_reentered = false;              // its first include may include this header in turn
     std::vector<std::string> source_includes;
     std::vector<std::string> foreign_headers; // use cpp "…"
-    Lines foreign_functions;                  // of the C ABI
+
     std::vector<DataType> types;
     bool types_elsewhere = false; // the header of a sibling has them
     std::vector<Global> globals;
     std::vector<Function> functions;
+    std::vector<Impl> impls;
     std::vector<Actor> actors;
     std::vector<Supervisor> supervisors;
     std::vector<Definition> definitions;

@@ -5,8 +5,8 @@
 #include "lowering/declarations/field_defaults.hpp"
 #include "lowering/declarations/foreign_types.hpp"
 #include "lowering/declarations/functions.hpp"
+#include "lowering/declarations/impls.hpp"
 #include "lowering/declarations/supervisors.hpp"
-#include "lowering/spelling/c_global_names.hpp"
 #include "lowering/values/operations.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 
@@ -39,6 +39,8 @@ public:
         unit_.doc = module_.comments.module_doc();
         ForeignNeeds needs = foreign_needs(module_.program, module, module_.names);
         unit_.includes = std::move(needs.header_includes);
+        unit_.late_includes = std::move(needs.late_includes);
+        unit_.is_reentered = needs.is_included_by_first;
         unit_.source_includes = std::move(needs.source_includes);
         unit_.foreign_declarations = std::move(needs.declarations);
         for (std::string_view const include : module.cpp_includes)
@@ -98,8 +100,11 @@ private:
             if (declared.impl->trait)
                 functions_of_trait(*declared.impl);
         }
-        if (declared.trait) // each `impl` has the default methods as its own
+        if (declared.trait) { // each `impl` has the default methods as its own
             from_ = std::max(from_, declared.trait->declaration.end);
+            if (cpp::Impl made = lower_impl_of_dyn(module_, *declared.trait); !made.methods.empty())
+                unit_.impls.push_back(std::move(made));
+        }
         if (declared.function)
             function(*declared.function, leading(*declared.function));
         if (declared.global)
@@ -186,25 +191,22 @@ private:
         return function.span.file == module_.module.file;
     }
 
-    /// Functions that `T.make(…)` calls in a generic function, and that C++ calls for `a < b`.
+    /// What generic code calls through a bound, and what C++ calls for `a < b`.
     void functions_of_trait(Impl const& impl)
     {
         if (is_built_in(*impl.trait))
             for (cpp::Function& operation : lower_operations(module_, impl))
                 unit_.functions.push_back(std::move(operation));
-        for (Function const* wanted : impl.trait->methods) {
-            for (Function* own : impl.methods) {
-                if (wanted->is_static && own->is_static && own->name == wanted->name)
-                    unit_.functions.push_back(lower_static(module_, *wanted, *own));
-            }
-        }
+        else if (!impl.methods.empty())
+            unit_.impls.push_back(lower_impl(module_, impl));
     }
 
     void function(Function& declared, cpp::Lines comments)
     {
         bool const foreign = declared.kind == FunctionKind::extern_;
-        if (foreign && declared.c_abi)
-            c_function(declared);
+        if (is_undeclared_c_function(declared))
+            for (cpp::Function& made : lower_c_function(module_, declared))
+                unit_.functions.push_back(std::move(made));
         if (foreign && !declared.simulable)
             unit_.not_simulable.emplace_back(declared.cpp_name);
         if (foreign || !declared.body)
@@ -236,20 +238,6 @@ private:
         unit_.functions.push_back(std::move(made));
         if (!in_header)
             add(cpp::Definition::Kind::function, {}, {}, index);
-    }
-
-    /// Without a header nobody else declares it, unless the headers of the runtime do.
-    void c_function(Function const& declared)
-    {
-        auto const known = c_global_names();
-        bool const visible = std::binary_search(known.begin(), known.end(), declared.cpp_name);
-        if (visible || !module_.module.cpp_includes.empty())
-            return;
-        std::string text =
-            "extern \"C\" " + module_.spell(declared.result) + " " + declared.cpp_name + "(";
-        for (Local const* parameter : declared.parameters)
-            text += (text.ends_with('(') ? "" : ", ") + module_.spell_parameter(parameter->type);
-        unit_.foreign_functions.push_back(text + ");");
     }
 
     void global(Global& declared)

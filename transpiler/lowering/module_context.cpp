@@ -41,6 +41,17 @@ std::string ModuleContext::spell(Entity const& entity, std::span<TypeRef const> 
     return spell(entity) + (arguments.empty() ? "" : "<" + spell_arguments(arguments) + ">");
 }
 
+std::string ModuleContext::spell_function(Function const& function) const
+{
+    return is_undeclared_c_function(function) ? spell_in(function.module, names.simple(&function))
+                                              : spell(function);
+}
+
+std::string ModuleContext::spell_impl(TypeRef trait, TypeRef type) const
+{
+    return "janus::Impl<" + spell(*trait->trait, trait->arguments) + ", " + spell(type) + ">";
+}
+
 std::string ModuleContext::spell_class(Actor const& actor) const
 {
     std::vector<TypeRef> parameters;
@@ -71,15 +82,12 @@ std::string ModuleContext::text_of(source::Span span) const
 
 std::string ModuleContext::spell_global(TypeRef type) const
 {
-    global_ = true;
-    std::string spelled = spell_argument(type);
-    global_ = false;
-    return spelled;
+    return globally([&] { return spell(type); });
 }
 
-std::string ModuleContext::spell_argument(TypeRef type) const
+std::string ModuleContext::spell_result(TypeRef type) const
 {
-    return is_void(type) ? "janus::Unit" : spell(type);
+    return is_void(type) ? "void" : spell(type);
 }
 
 std::string ModuleContext::spell_task(TypeRef result) const
@@ -91,26 +99,15 @@ std::string ModuleContext::spell_parameter(TypeRef type) const
 {
     if (type->kind == TypeKind::reference)
         return spell(type);
-    return is_small(type) ? spell(type) : spell_argument(type) + " const&";
+    return is_small(type) ? spell(type) : spell(type) + " const&";
 }
 
 std::string ModuleContext::spell_arguments(std::span<TypeRef const> arguments) const
 {
     std::string text;
     for (TypeRef argument : arguments)
-        text += (text.empty() ? "" : ", ") + spell_argument(argument);
+        text += (text.empty() ? "" : ", ") + spell(argument);
     return text;
-}
-
-std::string ModuleContext::spell_structure(TypeRef type) const
-{
-    std::string const base = spell(*type->structure);
-    if (type->arguments.empty())
-        return base;
-    // These exist as such.
-    if ((base == "janus::Reply" || base == "janus::SpawnedTask") && is_void(type->arguments[0]))
-        return base + "<void>";
-    return base + "<" + spell_arguments(type->arguments) + ">";
 }
 
 std::string ModuleContext::spell(TypeRef type) const
@@ -151,9 +148,9 @@ std::string ModuleContext::spell(TypeRef type) const
         return "char32_t";
     case TypeKind::void_:
     case TypeKind::never:
-        return "void";
+        return "janus::Unit";
     case TypeKind::structure:
-        return spell_structure(type);
+        return spell(*type->structure, arguments);
     case TypeKind::variants:
         return spell(*type->variants) +
                (arguments.empty() ? "" : "<" + spell_arguments(arguments) + ">");
@@ -167,7 +164,7 @@ std::string ModuleContext::spell(TypeRef type) const
     case TypeKind::extern_type:
         return "janus::Foreign<" + type->extern_type->cpp_name + ">";
     case TypeKind::option:
-        return "janus::Option<" + spell_argument(arguments[0]) + ">";
+        return "janus::Option<" + spell(arguments[0]) + ">";
     case TypeKind::result: {
         std::string const error = spell(arguments[1]);
         return "janus::Result<" + spell(arguments[0]) +
@@ -178,12 +175,12 @@ std::string ModuleContext::spell(TypeRef type) const
     case TypeKind::array:
         return "std::array<" + spell(arguments[0]) + ", " + std::to_string(type->number) + ">";
     case TypeKind::slice:
-        return "janus::Slice<" + spell_argument(arguments[0]) + ">";
+        return "janus::Slice<" + spell(arguments[0]) + ">";
     case TypeKind::dyn:
         return "janus::Dyn<" + spell(*type->trait, arguments) + ">";
     case TypeKind::function: {
-        TypeRef const result = arguments.back();
-        return "janus::Function<" + (type->flag ? spell_task(result) : spell(result)) + "(" +
+        std::string const result = spell(arguments.back());
+        return "janus::Function<" + (type->flag ? "janus::Task<" + result + ">" : result) + "(" +
                spell_arguments(arguments.first(arguments.size() - 1)) + ")>";
     }
     case TypeKind::one_of:
@@ -193,7 +190,8 @@ std::string ModuleContext::spell(TypeRef type) const
     case TypeKind::range:
         return "janus::Range<" + spell(arguments[0]) + ">";
     case TypeKind::parameter:
-        return spell_name(type->name);
+        return parameter_spellings.contains(type) ? parameter_spellings.at(type)
+                                                  : spell_name(type->name);
     case TypeKind::variable:
     case TypeKind::error:
         break;

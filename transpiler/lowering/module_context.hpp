@@ -8,10 +8,12 @@
 #include "semantics/program/program.hpp"
 #include "source/source_file.hpp"
 
+#include <map>
 #include <set>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace janus::lowering {
 
@@ -32,6 +34,9 @@ struct ModuleContext {
     source::Span place; // what is lowered now, for complaints about its types
     NameSet hidden;     // names that mean something else where code is printed now
 
+    /// Type parameters that are spelled as their arguments where code is printed now.
+    std::map<semantics::TypeRef, std::string> parameter_spellings;
+
     /// "ChatMsg" in its own module, "chat::ChatMsg" elsewhere or where the short name is hidden.
     std::string spell(semantics::Entity const& entity) const;
     /// With the arguments of a generic actor: "Stack<std::int64_t>".
@@ -43,8 +48,20 @@ struct ModuleContext {
     std::string spell(semantics::TypeRef type) const;
     /// As code outside of every namespace sees it.
     std::string spell_global(semantics::TypeRef type) const;
-    /// As an argument of a template: `void` has a value there.
-    std::string spell_argument(semantics::TypeRef type) const;
+    /// Returns what `make` returns, while all names are spelled as `spell_global` does.
+    template <class Make> auto globally(Make const& make) const
+    {
+        bool const before = std::exchange(global_, true);
+        auto made = make();
+        global_ = before;
+        return made;
+    }
+    /// As the result of a function, the only place where `void` is not a `janus::Unit`.
+    std::string spell_result(semantics::TypeRef type) const;
+    /// The name to call a function by, whether Janus or C declares it.
+    std::string spell_function(semantics::Function const& function) const;
+    /// "janus::Impl<Shape, T>": the methods with which `type` implements `trait`.
+    std::string spell_impl(semantics::TypeRef trait, semantics::TypeRef type) const;
     /// "janus::Task<>" of the result type.
     std::string spell_task(semantics::TypeRef result) const;
     /// How a plain function takes it: small values as they are, the rest by reference.
@@ -63,7 +80,6 @@ private:
 
     std::string spell_in(semantics::Module const* owner, std::string const& name) const;
     std::string spell_arguments(std::span<semantics::TypeRef const> arguments) const;
-    std::string spell_structure(semantics::TypeRef type) const;
 };
 
 /// Copied like a number: no destructor, no more than a word or two.

@@ -136,7 +136,7 @@ std::string Body::temporary(std::string_view hint, TypeRef type, cpp::Expr value
 std::string Body::held_as(std::string name, TypeRef type, cpp::Expr value)
 {
     temporaries_.insert(name);
-    add(declaration(module_.spell_argument(type), name, std::move(value)));
+    add(declaration(module_.spell(type), name, std::move(value)));
     return name;
 }
 
@@ -192,7 +192,8 @@ void Body::finish(cpp::Expr value, Expr const& from, Target const& target)
         bool const nothing = value.kind == cpp::ExprKind::name || value.text == "*";
         if (nothing && (value.text.empty() || from.kind != ExprKind::call))
             return;
-        if (from.type && from.type->kind == TypeKind::result)
+        if (from.type &&
+            (from.type->kind == TypeKind::result || from.type->kind == TypeKind::parameter))
             value = cpp::call("static_cast<void>", {std::move(value)});
         return add(cpp::expression(std::move(value)));
     }
@@ -216,6 +217,13 @@ cpp::Expr Body::returned(cpp::Expr value)
                        value.parts[0].text == "std::move" &&
                        value.parts[1].kind == cpp::ExprKind::name;
     return moved ? value.parts[1] : value;
+}
+
+bool is_stored_value(Expr const& expression)
+{
+    return expression.kind == ExprKind::local || expression.kind == ExprKind::global ||
+           expression.kind == ExprKind::field || expression.kind == ExprKind::tuple_element ||
+           expression.kind == ExprKind::index;
 }
 
 void Body::into(Expr& expression, Target const& target)
@@ -264,6 +272,8 @@ void Body::into(Expr& expression, Target const& target)
     if (is_void(expression.type)) {
         bool const never = expression.type && expression.type->kind == TypeKind::never;
         cpp::Expr done = written(expression);
+        if (is_stored_value(expression))
+            done = cpp::call("static_cast<void>", {std::move(done)});
         if (done.kind != cpp::ExprKind::name)
             add(cpp::expression(std::move(done)));
         if (!never)

@@ -207,7 +207,9 @@ private:
     void name_task(semantics::Call const& call, Wanted& wanted);
     std::vector<cpp::Expr> operands(std::vector<Operand> const& wanted, Order order);
     cpp::Expr call(semantics::Expr& expression);
-    cpp::Expr static_of_trait(semantics::Call& made);
+    std::string trait_method(semantics::Call const& call) const;
+    std::string foreign_name(semantics::Function const& function,
+                             std::span<semantics::TypeRef const> types) const;
     cpp::Expr call_builtin(semantics::Expr& expression);
     cpp::Expr static_builtin(semantics::Call const& made, std::string const& name,
                              std::vector<cpp::Expr> arguments) const;
@@ -431,6 +433,8 @@ bool gives_way(semantics::Stmt const& loop);
 /// A list, or a range that `janus::indexed` takes.
 bool is_indexed(semantics::TypeRef type);
 
+/// A variable or a part of a value, which C++ has even if its type is `void`.
+bool is_stored_value(semantics::Expr const& expression);
 /// A method of `Reply`.
 bool is_of_reply(semantics::Function const& function, std::string_view name);
 

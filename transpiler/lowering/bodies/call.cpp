@@ -3,6 +3,7 @@
 #include "lowering/values/effects.hpp"
 #include "lowering/values/mentions.hpp"
 #include "lowering/values/written_order.hpp"
+#include "semantics/program/substitute.hpp"
 
 #include <algorithm>
 
@@ -30,7 +31,7 @@ std::vector<cpp::Expr> Body::operands(std::vector<Operand> const& wanted, Order 
         cpp::Expr one;
         Stmts before = apart([&] {
             Expr& expression = *wanted[i].expression;
-            if (is_void(expression.type))
+            if (is_void(expression.type) && !wanted[i].borrows)
                 one = value(expression, use_give); // `void` is a value like others here
             else
                 one = wanted[i].holds     ? held_place(expression)
@@ -123,55 +124,33 @@ std::string Body::type_arguments(std::span<TypeRef const> arguments) const
 {
     std::string text;
     for (TypeRef argument : arguments)
-        text += (text.empty() ? "" : ", ") + module_.spell_argument(argument);
+        text += (text.empty() ? "" : ", ") + module_.spell(argument);
     return text.empty() ? text : "<" + text + ">";
 }
 
 namespace {
 
-/// The type argument for each type parameter of `declared`, in the order of type_parameters().
-void match_parameters(TypeRef declared, TypeRef actual, std::vector<TypeRef>& seen,
-                      std::vector<TypeRef>& found)
+/// The type arguments of the owner, then those of the function. They are always written, because
+/// C++ deduces nothing from a closure or a result.
+std::vector<TypeRef> all_type_arguments(Call const& call)
 {
-    if (declared->kind == TypeKind::parameter) {
-        if (std::find(seen.begin(), seen.end(), declared) == seen.end()) {
-            seen.push_back(declared);
-            found.push_back(actual);
-        }
-        return;
+    std::vector<TypeRef> all;
+    collect_parameters(call.function->owner, all);
+    if (!all.empty()) {
+        Substitution found;
+        bind_parameters(call.function->owner,
+                        call.static_owner ? call.static_owner : call.arguments[0]->type, found);
+        for (TypeRef& parameter : all)
+            parameter = found.at(parameter->number);
     }
-    for (std::size_t i = 0; i < declared->arguments.size() && i < actual->arguments.size(); ++i)
-        match_parameters(declared->arguments[i], actual->arguments[i], seen, found);
+    all.insert(all.end(), call.type_arguments.begin(), call.type_arguments.end());
+    return all;
 }
 
-bool has_parameter(TypeRef type)
+/// The runtime and hand-written C++ may return this as a `Result<void, E>`.
+bool is_result_of_void(TypeRef type)
 {
-    return type->kind == TypeKind::parameter ||
-           std::any_of(type->arguments.begin(), type->arguments.end(), has_parameter);
-}
-
-/// C++ deduces nothing from a closure.
-bool takes_generic_function(Function const& function)
-{
-    return std::any_of(
-        function.parameters.begin(), function.parameters.end(), [](Local const* parameter) {
-            return parameter->type->kind == TypeKind::function && has_parameter(parameter->type);
-        });
-}
-
-/// The type arguments of a method of a generic type, where nothing else tells them:
-/// `Stack[String].new()`, `pair.map(|x| …)`.
-std::vector<TypeRef> method_arguments(Call const& call)
-{
-    std::vector<TypeRef> seen;
-    std::vector<TypeRef> found;
-    if (call.static_owner)
-        match_parameters(call.function->owner, call.static_owner, seen, found);
-    else if (!call.function->is_static && takes_generic_function(*call.function))
-        match_parameters(call.function->owner, call.arguments[0]->type, seen, found);
-    if (!found.empty())
-        found.insert(found.end(), call.type_arguments.begin(), call.type_arguments.end());
-    return found;
+    return type->kind == TypeKind::result && is_void(type->arguments[0]);
 }
 
 } // namespace
@@ -183,6 +162,9 @@ cpp::Expr Body::call(Expr& expression)
     if (auto fused = pipeline(made))
         return std::move(*fused);
     bool const runtime = function.kind == FunctionKind::builtin || !function.cpp_name.empty();
+    if (runtime && !function.suspends && is_result_of_void(made.type) &&
+        function.result->kind == TypeKind::result)
+        return cpp::call(module_.spell(made.type), {call_builtin(expression)});
     if (runtime && function.kind != FunctionKind::closure)
         return call_builtin(expression);
     Wanted wanted = take_wanted();
@@ -192,18 +174,10 @@ cpp::Expr Body::call(Expr& expression)
         callee = cpp::name(module_.names.member(&function) + type_arguments(made.type_arguments));
         if (!actor_object_.empty())
             callee = cpp::arrow(cpp::name(actor_object_), callee.text);
+    } else if (!is_trait_method(function)) {
+        callee = cpp::name(module_.spell(function) + type_arguments(all_type_arguments(made)));
     } else {
-        bool const through_trait = function.owner && function.owner->kind == TypeKind::parameter;
-        if (through_trait && function.is_static)
-            return static_of_trait(made);
-        bool const of_generic = function.owner && !function.owner->arguments.empty();
-        std::string name =
-            through_trait ? module_.names.simple(&function) : module_.spell(function);
-        if (of_generic)
-            name += type_arguments(method_arguments(made));
-        else if (!through_trait)
-            name += type_arguments(made.type_arguments);
-        callee = cpp::name(std::move(name));
+        callee = cpp::name(trait_method(made));
     }
     auto arguments = in_written_order(made);
     copy_aliased(function, made.arguments, arguments);
@@ -225,7 +199,12 @@ void Body::say_function_types(Call const& call, TypeKind wanted,
         Expr const& argument = *call.arguments[i];
         bool const bare =
             argument.kind == ExprKind::closure || argument.kind == ExprKind::function_reference;
-        if (bare && call.function->parameters[i]->type->kind == wanted)
+        // The runtime may store what a generic function returns, so it needs a `janus::Unit`.
+        TypeRef const declared = call.function->parameters[i]->type;
+        bool const returns_unit = bare && declared->kind == TypeKind::function &&
+                                  declared->arguments.back()->kind == TypeKind::parameter &&
+                                  is_void(argument.type->arguments.back());
+        if (returns_unit || (bare && declared->kind == wanted))
             parts[i] = cpp::construct(module_.spell(argument.type), {parts[i]});
     }
 }
@@ -260,15 +239,27 @@ std::vector<cpp::Expr> Body::in_written_order(Call& call)
     return arguments;
 }
 
-/// `T.make(n)`: which one is meant, a tag says.
-cpp::Expr Body::static_of_trait(Call& made)
+/// A `&dyn` has a function for each method; a type parameter has its `janus::Impl`.
+std::string Body::trait_method(Call const& call) const
 {
-    Function& function = *made.function;
-    auto arguments = operands(arguments_of(function, made.arguments), Order::unspecified);
-    arguments.insert(
-        arguments.begin(),
-        cpp::construct("janus::TypeTag<" + module_.spell(made.static_owner) + ">", {}));
-    return cpp::call(module_.names.simple(&function), std::move(arguments));
+    std::string const& name = module_.names.simple(call.function);
+    TypeRef const self = call.static_owner ? call.static_owner : call.arguments[0]->type;
+    if (self->kind == TypeKind::dyn)
+        return name;
+    return module_.spell_impl(call.trait, self) +
+           (call.type_arguments.empty() ? "::" : "::template ") + name +
+           type_arguments(call.type_arguments);
+}
+
+/// The name of a function of the runtime or of C++. `<>` stands for a type that only the call
+/// names.
+std::string Body::foreign_name(Function const& function, std::span<TypeRef const> types) const
+{
+    std::string name =
+        function.cpp_name.empty() ? std::string(function.name) : module_.spell_function(function);
+    if (name.ends_with("<>"))
+        name.insert(name.size() - 1, module_.spell(types[0]));
+    return name;
 }
 
 /// Some argument is a function, which may reach what the caller has.
@@ -343,10 +334,7 @@ cpp::Expr Body::call_builtin(Expr& expression)
         return send_reply(made);
     Wanted wanted = take_wanted();
     name_task(made, wanted);
-    std::string name = function.cpp_name.empty() ? std::string(function.name) : function.cpp_name;
-    // A type that only the call names.
-    if (name.ends_with("<>"))
-        name.insert(name.size() - 1, module_.spell_argument(made.type_arguments[0]));
+    std::string const name = foreign_name(function, made.type_arguments);
     bool const declared = function.owner || (!function.module && function.cpp_name != "janus::min");
     bool const deduced = !function.generics.empty() || !declared;
     std::vector<Operand> wanted_operands;
@@ -424,8 +412,7 @@ cpp::Expr Body::call_value(Expr& expression)
     cpp::Expr called = cpp::call(callee, std::move(parts));
     if (!made.callee->type->flag)
         return called;
-    return awaited(std::move(called), module_.spell_task(expression.type), "call", expression.type,
-                   wanted);
+    return awaited(std::move(called), "auto", "call", expression.type, wanted);
 }
 
 cpp::Expr Body::function_value(Expr& expression)
@@ -449,14 +436,17 @@ cpp::Expr Body::function_value(Expr& expression)
     names_.close();
     bool const method =
         function.owner && !function.is_static && function.kind == FunctionKind::builtin;
-    std::string const name = function.cpp_name.empty() && function.kind != FunctionKind::builtin
-                                 ? module_.spell(function)
-                             : function.cpp_name.empty() ? std::string(function.name)
-                                                         : function.cpp_name;
+    bool const foreign = function.kind == FunctionKind::builtin || !function.cpp_name.empty();
+    std::string const name = foreign
+                                 ? foreign_name(function, made.type_arguments)
+                                 : module_.spell(function) + type_arguments(made.type_arguments);
+    if (TypeRef const result = expression.type->arguments.back(); is_result_of_void(result))
+        lambda.result = function.suspends ? module_.spell_task(result) : module_.spell(result);
     if (function.kind == FunctionKind::actor_method) {
         lambda.captures.push_back("this");
-        lambda.body.push_back(
-            cpp::jump("return", cpp::call(module_.names.member(&function), std::move(arguments))));
+        lambda.body.push_back(cpp::jump("return", cpp::call(module_.names.member(&function) +
+                                                                type_arguments(made.type_arguments),
+                                                            std::move(arguments))));
     } else if (method) {
         cpp::Expr const receiver = arguments[0];
         arguments.erase(arguments.begin());

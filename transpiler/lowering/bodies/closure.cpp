@@ -91,7 +91,7 @@ std::vector<cpp::Parameter> Body::closure_parameters(Function& function, Body& i
     std::vector<cpp::Parameter> parameters;
     for (Local const* parameter : function.parameters) {
         std::string const type = parameter->reference ? module_.spell(parameter->type) + "&"
-                                 : by_value           ? module_.spell_argument(parameter->type)
+                                 : by_value           ? module_.spell(parameter->type)
                                                       : module_.spell_parameter(parameter->type);
         bool const used = mentions.uses(parameter);
         std::string const hint = parameter->name.empty() || parameter->name == "_"

@@ -168,13 +168,13 @@ cpp::Expr Body::library_call(IntrinsicCall& made)
                                {stored_key(as<Text>(*made.arguments[0]).value)});
         return cpp::method(cpp::name("old"), "has", operands(wanted, Order::unspecified));
     case Intrinsic::old_field:
-        return cpp::method(cpp::name("old"), "get<" + module_.spell_argument(made.type) + ">",
+        return cpp::method(cpp::name("old"), "get<" + module_.spell(made.type) + ">",
                            {stored_key(made.text)});
     case Intrinsic::deactivate:
         return cpp::call("janus::deactivate", operands(wanted, Order::unspecified));
     case Intrinsic::whereis: {
         TypeRef const actor = made.type->arguments[0];
-        std::string const message = module_.spell_argument(actor->arguments[0]);
+        std::string const message = module_.spell(actor->arguments[0]);
         return cpp::call("janus::whereis<" + message + ">", operands(wanted, Order::unspecified));
     }
     default:
@@ -280,7 +280,7 @@ cpp::Expr Body::receive_message(Expr& expression)
     if (!made.arguments.empty())
         time.push_back(milliseconds(*made.arguments[0]));
     bool const limited = !time.empty();
-    add(cpp::declare("janus::InnerReceive<" + module_.spell_argument(message) + ">", inner));
+    add(cpp::declare("janus::InnerReceive<" + module_.spell(message) + ">", inner));
     return awaited(
         cpp::method(cpp::name(inner), limited ? "message_for" : "message", std::move(time)), "auto",
         "receiving", expression.type, result);
@@ -320,10 +320,13 @@ cpp::Expr Body::ask(Expr& expression)
     std::vector<cpp::Expr> arguments{parts[1]};
     if (parts.size() > 2)
         arguments.push_back(as_time(*made.arguments[2], parts[2]));
-    TypeRef const content = expression.type->arguments[0];
+    // Without a `Reply` field the runtime chooses the type: it waits for the acknowledgement.
+    Expr const& message = *made.arguments[1];
+    bool const has_reply = message.kind == ExprKind::construct_case &&
+                           as<ConstructCase>(message).case_->reply_field >= 0;
+    std::string const content = has_reply ? module_.spell(expression.type->arguments[0]) : "void";
     return awaited(cpp::method(parts[0], "ask", std::move(arguments)),
-                   "janus::Asking<" + module_.spell(content) + ">", "asking", expression.type,
-                   answer);
+                   "janus::Asking<" + content + ">", "asking", expression.type, answer);
 }
 
 cpp::Expr Body::log(Expr& expression)
@@ -361,7 +364,7 @@ cpp::Expr Body::child(Expr& expression)
     // A pool's child is made anew, so its class is needed; an existing one only has a protocol.
     std::string const which = made.supervisor ? module_.spell(*made.supervisor)
                               : starts        ? module_.spell(*made.actor, made.type_arguments)
-                                              : module_.spell_argument(reference->arguments[0]);
+                                              : module_.spell(reference->arguments[0]);
     std::vector<Operand> list{{made.arguments[0], use_read}, {made.arguments[1], use_pass}};
     for (std::size_t i = 2; i < made.arguments.size(); ++i)
         list.push_back({made.arguments[i], use_take});

@@ -273,7 +273,7 @@ std::string Body::loop_variable(For& loop, std::string& type, Stmts& before)
     auto const used = [&](Local const* local) { return mentions_.uses(local); };
     if (pattern.kind == PatternKind::binding && !as<BindingPattern>(pattern).inner) {
         Local const* local = as<BindingPattern>(pattern).local;
-        type = (used(local) ? "" : "[[maybe_unused]] ") + module_.spell_argument(pattern.type) +
+        type = (used(local) ? "" : "[[maybe_unused]] ") + module_.spell(pattern.type) +
                (small ? " const" : " const&");
         std::string const name = names_.take(local->name.empty() ? "item" : local->name);
         bind(local, cpp::name(name));

@@ -115,7 +115,7 @@ void Body::declare_bindings(Bindings const& bindings, bool copy, Mentions const&
         }
         bool const small = is_small(local->type);
         std::string const name = names_.take(local->name.empty() ? "value" : local->name);
-        std::string const type = module_.spell_argument(local->type);
+        std::string const type = module_.spell(local->type);
         if (local->shared_cell) {
             bind(local, cpp::name(name));
             declare_cell(*local, path);

@@ -51,9 +51,10 @@ bool is_literal(Expr const& expression)
     return expression.kind == ExprKind::integer || expression.kind == ExprKind::string;
 }
 
+/// C++ promotes it to `int`, or may do so.
 bool is_narrow(TypeRef type)
 {
-    return is_integer(type) && integer_bits(type) < 32;
+    return is_any_number(type) || (is_integer(type) && integer_bits(type) < 32);
 }
 
 } // namespace
@@ -88,11 +89,11 @@ cpp::Expr Body::compute(BinaryOp op, cpp::Expr left, cpp::Expr right, TypeRef ty
     // The functions know the place of their caller, which a panic reports.
     bool const scales_time =
         type->kind == TypeKind::structure && (op == BinaryOp::multiply || op == BinaryOp::divide);
-    bool const function =
-        spelling.symbol.empty() || scales_time || (is_integer(type) && !spelling.function.empty());
+    bool const function = spelling.symbol.empty() || scales_time ||
+                          (may_be_integer(type) && !spelling.function.empty());
     if (function) {
         std::string const space =
-            module_.wrap && is_integer(type) ? "janus::wrapping::" : "janus::";
+            module_.wrap && may_be_integer(type) ? "janus::wrapping::" : "janus::";
         return cpp::call(space + std::string(spelling.function),
                          {std::move(left), std::move(right)});
     }

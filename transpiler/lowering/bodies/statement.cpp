@@ -134,8 +134,8 @@ void Body::let(Stmt& statement)
         local.name.empty() || local.name == "_" ? "value" : std::string(local.name);
     std::string const name = names_.take(hint);
     bool const constant = !local.mutable_ && !local.assigned && is_small(local.type) && made.value;
-    std::string const type = (used ? "" : "[[maybe_unused]] ") +
-                             module_.spell_argument(local.type) + (constant ? " const" : "");
+    std::string const type =
+        (used ? "" : "[[maybe_unused]] ") + module_.spell(local.type) + (constant ? " const" : "");
     if (!made.value) {
         cpp::Stmt zero = cpp::declare(type, name);
         zero.braced = type.starts_with("janus::") && !is_numeric(local.type);
@@ -230,7 +230,10 @@ void Body::assign(Stmt& statement)
         Target into_place;
         into_place.kind = Target::Kind::assign;
         into_place.place = target;
-        return into(*made.value, into_place);
+        into(*made.value, into_place);
+        if (made.value->type->kind == TypeKind::void_)
+            add(cpp::assign(target, cpp::name("janus::Unit{}")));
+        return;
     }
     if (!module_.wrap && facts_.counts(made))
         return add(cpp::expression(cpp::prefix("++", target)));

@@ -36,7 +36,7 @@ cpp::Expr Body::value(Expr& expression, Use use)
     // C++ has no value of what does not come back, nor of what comes back with nothing.
     bool const never = expression.type && expression.type->kind == TypeKind::never;
     bool const nothing = expression.type && expression.type->kind == TypeKind::void_;
-    if (!never && !(nothing && use.taken))
+    if (!never && (!nothing || is_stored_value(expression)))
         return written(expression, use);
     into(expression, Target{});
     return cpp::name(never ? "janus::Never{}" : "janus::Unit{}");
@@ -216,7 +216,7 @@ cpp::Expr Body::branching_value(Expr& expression, Use use)
     }
     Target target;
     target.kind = Target::Kind::declare;
-    target.type = module_.spell_argument(expression.type);
+    target.type = module_.spell(expression.type);
     target.name = names_.make("value");
     temporaries_.insert(target.name);
     into(expression, target);

@@ -99,15 +99,14 @@ private:
                      cpp::Function& made)
     {
         std::string const name = names.take(local.name);
-        made.parameters.push_back(
-            {module_.spell_argument(local.type), name, !mentions.uses(&local)});
+        made.parameters.push_back({module_.spell(local.type), name, !mentions.uses(&local)});
         body.bind(&local, cpp::name(name), true);
     }
 
     void add_parameter(Local const& local, Mentions const& mentions, Body& body, LocalNames& names,
                        cpp::Function& made, LoweredArm& lowered)
     {
-        std::string const type = module_.spell_argument(local.type);
+        std::string const type = module_.spell(local.type);
         std::string const name = names.take(local.name);
         made.parameters.push_back({type, name, !mentions.uses(&local)});
         lowered.parameters.push_back(&local);

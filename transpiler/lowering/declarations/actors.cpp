@@ -33,7 +33,7 @@ void lower_parameters(ModuleContext const& module, std::vector<Local*> const& de
         while (taken.contains(argument) || own.contains(argument))
             argument += "2";
         own.insert(argument);
-        std::string const type = module.spell_argument(parameter->type);
+        std::string const type = module.spell(parameter->type);
         parameters.push_back({type, argument, false});
         cpp::Field member;
         member.type = type + " const";
@@ -57,7 +57,7 @@ public:
         made_.name = module_.names.simple(&actor_);
         made_.qualified = module_.qualified(actor_);
         made_.section = (actor_.grain ? "grain " : "actor ") + std::string(actor_.name);
-        made_.message = actor_.message ? module_.spell_argument(actor_.message) : "janus::Unit";
+        made_.message = actor_.message ? module_.spell(actor_.message) : "janus::Unit";
         made_.traits_message =
             actor_.message ? module_.spell_global(actor_.message) : "janus::Unit";
         made_.stored_name = actor_.grain && !actor_.options.stored_name.empty()
@@ -95,7 +95,7 @@ private:
         from = field.span.end;
         member.name = module_.names.member(&local);
         member.stored_name = std::string(field.name);
-        member.type = module_.spell_argument(field.type);
+        member.type = module_.spell(field.type);
         member.stored = field.mutable_ && !field.transient;
         member.stored_as = std::string(field.stored_as);
         member.session =
@@ -113,8 +113,8 @@ private:
     {
         cpp::Field member;
         member.name = module_.names.cache(&actor_);
-        member.type = "janus::Cache<" + module_.spell_argument(actor_.cache_key) + ", " +
-                      module_.spell_argument(actor_.cache_value) + ">";
+        member.type = "janus::Cache<" + module_.spell(actor_.cache_key) + ", " +
+                      module_.spell(actor_.cache_value) + ">";
         member.stored = false;
         made_.state.push_back(std::move(member));
     }
@@ -175,7 +175,7 @@ private:
             std::string const name = names.take(parameter->name);
             body.bind(parameter, cpp::name(name), true);
             made.parameters.push_back(
-                {module_.spell_argument(parameter->type), name, !mentions.uses(parameter)});
+                {module_.spell(parameter->type), name, !mentions.uses(parameter)});
         }
         made.body = body.lower(*hook.body);
         made.written = hook.declaration;

@@ -27,6 +27,9 @@ std::optional<cpp::Expr> zero_value(TypeRef type)
         return cpp::name("false");
     case TypeKind::character:
         return cpp::name("U'\\0'");
+    case TypeKind::parameter:
+    case TypeKind::array:
+        return cpp::construct("", {});
     case TypeKind::variants:
         if (type->variants->payload_free)
             return cpp::construct("", {});
@@ -144,6 +147,7 @@ private:
         made.stored_as = std::string(declared.stored_as);
         lower_default(module_, declared, siblings, made);
         made.has_default = declared.initial != nullptr;
+        made.json_name = std::string(declared.json_name);
         return made;
     }
 
@@ -153,6 +157,7 @@ private:
         made.name = case_name(declared, owner);
         made.stored_name = std::string(declared.name);
         made.stored_as = std::string(declared.stored_as);
+        made.json_name = std::string(declared.json_name);
         NameSet const outer = module_.hidden;
         NameSet const siblings = field_names(module_, declared.fields);
         module_.hidden.insert(siblings.begin(), siblings.end());

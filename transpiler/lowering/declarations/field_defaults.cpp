@@ -130,7 +130,7 @@ void add_functions(ModuleContext& module, Fields const& fields, std::string cons
 
 std::string field_type(ModuleContext const& module, Field const& field)
 {
-    std::string type = module.spell_argument(field.type);
+    std::string type = module.spell(field.type);
     return field.boxed ? "janus::Box<" + type + ">" : type;
 }
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 namespace janus::lowering {
 namespace {
@@ -39,11 +40,25 @@ public:
     void visit(Expr*& slot) override
     {
         type(slot->type, true);
+        if (slot->kind == ExprKind::global)
+            use(as<GlobalRef>(*slot).global->module);
+        // Any other initial value that runs code is computed in the source file.
+        if (is_template_ && slot->kind == ExprKind::call)
+            use(as<Call>(*slot).function->module);
+        if (slot->kind == ExprKind::function_reference)
+            use(as<FunctionRef>(*slot).function->module);
+        if (is_template_ && slot->kind == ExprKind::intrinsic) {
+            auto const& call = as<IntrinsicCall>(*slot);
+            use(call.actor        ? call.actor->module
+                : call.supervisor ? call.supervisor->module
+                                  : nullptr);
+        }
         for_each_child(*slot, *this);
     }
     void bind(Local& local) override { type(local.type, false); }
 
     std::set<Module const*> held;
+    std::set<Module const*> used; // code in the header names their functions, variables or actors
     std::vector<Entity const*> named;
 
 private:
@@ -76,6 +91,13 @@ private:
             held.insert(other);
     }
 
+    void use(Module const* other)
+    {
+        hold(other);
+        if (other && other != &module_)
+            used.insert(other);
+    }
+
     void entity(Entity const& entity, bool by_value)
     {
         if (!entity.module || entity.module == &module_)
@@ -94,8 +116,10 @@ private:
         type(function.result, false);
         // The body of a template stands in the header.
         if (!type_parameters(function).empty() && function.body) {
+            bool const before = std::exchange(is_template_, true);
             Expr* body = function.body;
             visit(body);
+            is_template_ = before;
         }
     }
 
@@ -112,11 +136,16 @@ private:
 
     void declaration(Declaration const& entry)
     {
+        is_template_ = !entry.actor || !entry.actor->generics.empty();
         if (entry.structure)
             fields(entry.structure->fields, entry.structure->generics);
         if (entry.variants) {
             for (Case const& one : entry.variants->cases)
                 fields(one.fields, entry.variants->generics);
+        }
+        if (entry.impl && entry.impl->trait) {
+            type(entry.impl->as_trait, false);
+            type(entry.impl->type, false);
         }
         if (entry.unique)
             type(entry.unique->arguments[0], true);
@@ -187,6 +216,7 @@ private:
 
     Module const& module_;
     EntityNames const& names_;
+    bool is_template_ = false; // the code being visited is the body of a template
 };
 
 std::string declaration_of(Entity const& entity, EntityNames const& names, bool is_struct)
@@ -296,6 +326,23 @@ void add_includes(Module const& module, Headers& headers, ForeignNeeds& needs,
     }
 }
 
+/// Returns the modules in `together` that the templates of `module` use, except the first one,
+/// which every header includes anyway.
+std::vector<std::string> late_includes(Module const& module,
+                                       std::vector<Module const*> const& together,
+                                       EntityNames const& names)
+{
+    std::vector<std::string> paths;
+    if (together.size() == 1)
+        return paths;
+    ForeignTypeCollector collector(module, names);
+    collector.run();
+    for (Module const* const other : together)
+        if (other != together.front() && collector.used.contains(other))
+            paths.push_back(other->path);
+    return paths;
+}
+
 } // namespace
 
 ForeignNeeds foreign_needs(Program const& program, Module const& module, EntityNames const& names)
@@ -305,7 +352,14 @@ ForeignNeeds foreign_needs(Program const& program, Module const& module, EntityN
     needs.together = headers.together(module);
     std::set<Module const*> cyclic;
     add_includes(module, headers, needs, cyclic);
+    for (Module const* const other : module.impl_modules)
+        if (other != &module && std::ranges::count(needs.header_includes, other->path) == 0 &&
+            std::ranges::count(needs.source_includes, other->path) == 0)
+            needs.source_includes.push_back(other->path);
     bool const leads = needs.together.front() == &module;
+    needs.late_includes = late_includes(module, needs.together, names);
+    needs.is_included_by_first =
+        !leads && !late_includes(*needs.together.front(), needs.together, names).empty();
     std::set<Entity const*> declared;
     for (Module const* user : needs.together) {
         if (user != &module && !leads)

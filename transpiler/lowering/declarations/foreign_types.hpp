@@ -16,7 +16,9 @@ namespace janus::lowering {
 struct ForeignNeeds {
     std::vector<std::string> header_includes; // module paths, in the order of the imports
     std::vector<std::string> source_includes; // everything that can be reached
-    std::vector<std::string> declarations;    // "namespace chat { struct ChatMsg; }"
+    std::vector<std::string> late_includes; // between the declarations and the bodies of templates
+    bool is_included_by_first = false; // the first header of `together` may include this one late
+    std::vector<std::string> declarations; // "namespace chat { struct ChatMsg; }"
     /// The modules whose types stand in one header, in the order of the program; mostly one.
     std::vector<semantics::Module const*> together;
 };

@@ -2,8 +2,10 @@
 
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/values/effects.hpp"
+#include "lowering/values/literals.hpp"
 #include "lowering/values/mentions.hpp"
 #include "semantics/environment/zero_value.hpp"
+#include "semantics/program/substitute.hpp"
 
 #include <algorithm>
 
@@ -28,23 +30,6 @@ std::string template_head(std::vector<std::string> const& parameters)
     return text.empty() ? text : text + ">";
 }
 
-namespace {
-
-void collect_parameters(TypeRef type, std::vector<std::string>& names)
-{
-    if (!type)
-        return;
-    if (type->kind == TypeKind::parameter) {
-        std::string const name = spell_name(type->name);
-        if (std::find(names.begin(), names.end(), name) == names.end())
-            names.push_back(name);
-    }
-    for (TypeRef argument : type->arguments)
-        collect_parameters(argument, names);
-}
-
-} // namespace
-
 void make_generic(cpp::DataType& made, std::vector<TypeParameter> const& generics)
 {
     std::vector<std::string> names;
@@ -63,16 +48,36 @@ std::string result_type(ModuleContext const& module, Function const& function)
         return module.spell_task(function.result);
     if (function.result && function.result->kind == TypeKind::never)
         return "[[noreturn]] void";
-    return is_void(function.result) ? "void" : module.spell(function.result);
+    return module.spell_result(function.result);
 }
 
 std::vector<std::string> type_parameters(Function const& function)
 {
-    std::vector<std::string> names;
-    collect_parameters(function.owner, names);
+    std::vector<TypeRef> parameters;
+    collect_parameters(function.owner, parameters);
     for (TypeParameter const& parameter : function.generics)
-        collect_parameters(parameter.type, names);
+        parameters.push_back(parameter.type);
+    std::vector<std::string> names;
+    for (TypeRef const parameter : parameters)
+        names.push_back(spell_name(parameter->name));
     return names;
+}
+
+static bool is_changed_in_place(Function const& function, Local const& parameter)
+{
+    return parameter.reference || (parameter.self && (function.mutates_self || parameter.assigned));
+}
+
+std::string parameter_type(ModuleContext const& module, Function const& function,
+                           Local const& parameter)
+{
+    if (is_changed_in_place(function, parameter))
+        return module.spell(parameter.type) + "&";
+    bool const by_value = function.kind == FunctionKind::actor_method || function.suspends;
+    // A write into an element of its own parameter stays in the function.
+    bool const copies =
+        !parameter.self && (by_value || parameter.assigned || parameter.shared_cell);
+    return copies ? module.spell(parameter.type) : module.spell_parameter(parameter.type);
 }
 
 cpp::Function lower_function(ModuleContext& module, Function& function)
@@ -104,14 +109,8 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
         bind_members(module, *supervisor, body);
     bool const by_value = member || function.suspends;
     for (Local const* parameter : function.parameters) {
-        bool const changes = parameter->reference ||
-                             (parameter->self && (function.mutates_self || parameter->assigned));
-        // A write into an element of its own parameter stays in the function.
-        bool const copies =
-            !parameter->self && (by_value || parameter->assigned || parameter->shared_cell);
-        std::string type = changes  ? module.spell(parameter->type) + "&"
-                           : copies ? module.spell_argument(parameter->type)
-                                    : module.spell_parameter(parameter->type);
+        bool const changes = is_changed_in_place(function, *parameter);
+        std::string const type = parameter_type(module, function, *parameter);
         std::string const name = names.take(parameter->name);
         body.bind(parameter, cpp::name(name), by_value && !parameter->self && !changes);
         made.parameters.push_back({type, name, !mentions.uses(parameter)});
@@ -122,35 +121,41 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
     return made;
 }
 
-cpp::Function lower_static(ModuleContext& module, Function const& wanted, Function const& own)
+std::vector<cpp::Function> lower_c_function(ModuleContext& module, Function const& function)
 {
+    // The label names the symbol. Unlike `extern "C"`, it cannot conflict with a declaration of the
+    // same function in a system header.
+    cpp::Function symbol;
+    symbol.name = module.names.simple(&function);
+    symbol.result = module.spell_result(function.result);
+    cpp::Function wrapper = symbol;
+    wrapper.result = "inline " + symbol.result;
+    if (function.result->kind == TypeKind::never)
+        for (cpp::Function* const made : {&symbol, &wrapper})
+            made->result.insert(0, "[[noreturn]] ");
+    symbol.suffix = " __asm__(" + quoted(function.cpp_name) + ")";
     LocalNames names = names_around(module);
     names.open();
-    cpp::Function made;
-    made.name = module.names.simple(&wanted);
-    made.template_head = template_head(type_parameters(own));
-    made.result = "inline " + result_type(module, own);
-    made.in_header = true;
-    made.parameters.push_back({"janus::TypeTag<" + module.spell(own.owner) + ">", "", false});
     std::vector<cpp::Expr> arguments;
-    for (Local const* parameter : own.parameters) {
-        std::string type = own.suspends ? module.spell_argument(parameter->type)
-                                        : module.spell_parameter(parameter->type);
-        if (parameter->reference)
-            type = module.spell(parameter->type) + "&";
+    bool takes_text = false;
+    for (Local const* const parameter : function.parameters) {
+        bool const is_text = parameter->type->kind == TypeKind::structure;
+        std::string const type = parameter->reference ? module.spell(parameter->type) + "&"
+                                                      : module.spell_parameter(parameter->type);
         std::string const name = names.take(parameter->name);
-        made.parameters.push_back({std::move(type), name, false});
-        arguments.push_back(cpp::name(name));
+        symbol.parameters.push_back({is_text ? "char const*" : type, name, false});
+        wrapper.parameters.push_back({type, name, false});
+        arguments.push_back(cpp::name(is_text ? name + ".to_std().c_str()" : name));
+        takes_text = takes_text || is_text;
     }
-    // C++ cannot deduce a type parameter that only the result mentions.
-    std::string given;
-    for (std::string const& parameter : type_parameters(own))
-        given += (given.empty() ? "<" : ", ") + parameter;
-    if (!given.empty())
-        given += ">";
-    made.body.push_back(
-        cpp::jump("return", cpp::call(module.names.simple(&own) + given, std::move(arguments))));
-    return made;
+    if (!takes_text)
+        return {symbol};
+    symbol.name = names.make(symbol.name + "_in_c");
+    wrapper.in_header = true;
+    cpp::Expr const call = cpp::call(symbol.name, std::move(arguments));
+    wrapper.body.push_back(is_void(function.result) ? cpp::expression(call)
+                                                    : cpp::jump("return", call));
+    return {symbol, wrapper};
 }
 
 static bool zero_runs_nothing(TypeRef type)

@@ -21,9 +21,14 @@ std::vector<std::string> type_parameters(semantics::Function const& function);
 /// Free functions, methods (with `self` in front) and functions of an actor.
 cpp::Function lower_function(ModuleContext& module, semantics::Function& function);
 
-/// A trait's function without `self`, as one type has it: found by the tag in front.
-cpp::Function lower_static(ModuleContext& module, semantics::Function const& wanted,
-                           semantics::Function const& own);
+/// The C++ type of a parameter, as `lower_function` declares it.
+std::string parameter_type(ModuleContext const& module, semantics::Function const& function,
+                           semantics::Local const& parameter);
+
+/// Declares a C function that no header declares, in the module's namespace. One that takes a
+/// `String` also gets a wrapper that passes the text with a terminating NUL.
+std::vector<cpp::Function> lower_c_function(ModuleContext& module,
+                                            semantics::Function const& function);
 
 /// `inline` in the header; an initialiser that needs statements becomes a function of the source.
 void lower_global(ModuleContext& module, semantics::Global& global, cpp::Unit& unit);

@@ -24,13 +24,24 @@ cpp::Function virtual_method(ModuleContext& module, Function const& method)
     for (Local const* parameter : method.parameters) {
         if (parameter->self)
             continue;
-        std::string type = method.suspends ? module.spell_argument(parameter->type)
+        std::string type = method.suspends ? module.spell(parameter->type)
                                            : module.spell_parameter(parameter->type);
         if (parameter->reference)
             type = module.spell(parameter->type) + "&";
         made.parameters.push_back({std::move(type), names.take(parameter->name), false});
     }
     return made;
+}
+
+/// The methods of a generic supertrait are spelled with the type arguments that it is given.
+void bind_supertraits(ModuleContext& module, Trait const& trait)
+{
+    for (TypeRef const super : trait.supertraits) {
+        for (std::size_t at = 0; at < super->arguments.size(); ++at)
+            module.parameter_spellings.emplace(super->trait->generics[at].type,
+                                               module.spell(super->arguments[at]));
+        bind_supertraits(module, *super->trait);
+    }
 }
 
 } // namespace
@@ -53,8 +64,15 @@ cpp::DataType lower_trait(ModuleContext& module, Trait const& trait)
            std::any_of(trait.generics.begin(), trait.generics.end(), is_parameter))
         made.held += "_";
     module.hidden = {made.held, "Of"};
-    for (Function const* method : dynamic_methods(trait))
+    bind_supertraits(module, trait);
+    for (Function const* method : dynamic_methods(trait)) {
         made.methods.push_back(virtual_method(module, *method));
+        TypeRef const declaring = method->owner->bounds[0];
+        made.method_impls.push_back("janus::Impl<" +
+                                    module.spell(*declaring->trait, declaring->arguments) + ", " +
+                                    made.held + ">");
+    }
+    module.parameter_spellings.clear();
     module.hidden.clear();
     return made;
 }

@@ -70,6 +70,9 @@ std::string shape(TypeRef type)
 {
     if (type->kind == TypeKind::parameter)
         return "*";
+    // `isize` and `usize` are the same C++ types as `i64` and `u64`.
+    if (type->kind == TypeKind::isize || type->kind == TypeKind::usize)
+        return type->kind == TypeKind::isize ? "i64" : "u64";
     if (!type->open)
         return to_string(type);
     std::string text = std::to_string(static_cast<int>(type->kind));
@@ -85,7 +88,7 @@ std::string shape(TypeRef type)
 void EntityNames::add_function(Module const& module, Function const& function)
 {
     std::string name = spell_name(wanted_name(function));
-    if (function.owner != nullptr && function.is_static)
+    if (function.owner != nullptr && function.is_static && !is_trait_method(function))
         name = spell_name(snake_case(to_string(function.owner)) + "_" + wanted_name(function));
     // A function must not hide a type, nor repeat another one that takes the same types.
     std::string parameters;
@@ -108,6 +111,8 @@ void EntityNames::add_function(Module const& module, Function const& function)
         space.functions.insert(name + parameters);
     space.declared.insert(name);
     ++space.overloads[name];
+    if (function.changing_form)
+        names_[function.changing_form] = name;
     names_[&function] = std::move(name);
 }
 

@@ -35,7 +35,8 @@ std::string digits_of(Integer const& literal)
                                             (literal.low >> 63) != 0);
     if (!fits) {
         // 128 bits have no literals.
-        std::string const type = is_signed_integer(literal.type) ? "janus::i128" : "janus::u128";
+        bool const is_signed = is_signed_integer(literal.type) || (negative && !literal.huge);
+        std::string const type = is_signed ? "janus::i128" : "janus::u128";
         return "static_cast<" + type + ">((janus::u128{" + hex(literal.high) + "} << 64) | " +
                hex(literal.low) + ")";
     }

@@ -27,9 +27,9 @@ cpp::Function forward(ModuleContext& module, Function const& method, std::string
         // A method that changes its `self` changes a copy here.
         bool const copies = parameter->self && method.mutates_self;
         std::string const own = names.take(parameter->name);
-        made.parameters.push_back({copies ? module.spell_argument(parameter->type)
-                                          : module.spell_parameter(parameter->type),
-                                   own, false});
+        made.parameters.push_back(
+            {copies ? module.spell(parameter->type) : module.spell_parameter(parameter->type), own,
+             false});
         arguments.push_back(cpp::name(own));
     }
     call = cpp::call(module.names.simple(&method), std::move(arguments));

@@ -35,8 +35,15 @@ struct reply_field<Case> {
     static constexpr auto pointer = Case::reply_pointer;
 };
 
-// Chooses a function by a type that none of its arguments has.
-template <class T> struct TypeTag {};
+/// Specialised for each `impl Trait for T`, with a static member for each method of the trait.
+/// Generic code calls methods through it, so it finds an impl in whichever module declares it.
+template <class Trait, class T> struct Impl;
+
+/// An entry of `type_info<T>::json_names`: a field or case that has another name in JSON.
+struct RenamedInJson {
+    std::string_view name; // "field", "Case" or "Case.field"
+    std::string_view json_name;
+};
 
 // A type with cases: `enum class Case` beside a `Variant<…> value`; a std::variant will do.
 template <class T>
