@@ -1,9 +1,9 @@
 #pragma once
 // JSON: Janus's `std.json`. A JsonValue is any JSON value, cheap to copy and never changed; objects
-// keep the order of their keys. `json_stringify` and `to_json` take every value that can be
-// printed: structs become objects, lists and tuples arrays, maps objects, `null` null, cases
-// without fields their name, other cases an object with the case's name as its only key. Any
-// thread may use them.
+// keep the order of their keys. `json_stringify` and `to_json` take any data: structs become
+// objects, lists and tuples arrays, maps objects, `null` null, cases without fields their name,
+// other cases an object with the case's name as its only key. docs/library.md has the full table.
+// Any thread may use them.
 
 #include <array>
 #include <cstdint>
@@ -13,11 +13,14 @@
 
 #include <boost/core/nvp.hpp>
 
+#include <janus/encoding.hpp>
 #include <janus/hash_map.hpp>
 #include <janus/list.hpp>
 #include <janus/option.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
+#include <janus/values/checked.hpp>
+#include <janus/values/flags.hpp>
 #include <janus/values/text.hpp>
 #include <janus/values/type_info.hpp>
 #include <janus/values/value_shape.hpp>
@@ -93,6 +96,10 @@ private:
     std::shared_ptr<void const> value_;
 };
 
+template <> struct type_info<JsonValue> {
+    static constexpr std::string_view name = "JsonValue";
+};
+
 inline Result<JsonValue, JsonError> json_parse(String const& text)
 {
     return JsonValue::parse(text.view());
@@ -102,10 +109,37 @@ namespace detail {
 
 void write_json_float(std::string& out, double value);
 void write_json_float(std::string& out, float value);
+
+/// Writes milliseconds, with a fraction if there is one. The number is written in a string if an
+/// `f64` would lose some of its digits.
+void write_json_duration(std::string& out, Duration duration);
 // With line breaks and two blanks for each level.
 std::string indented_json(std::string_view compact);
 
 template <class T> void write_json(std::string& out, T const& value);
+
+/// Returns the name in JSON of a field or a case of `Owner`. For a field of a case, `case_name` is
+/// the name of that case; otherwise it is empty.
+template <class Owner>
+std::string_view json_name([[maybe_unused]] std::string_view case_name, std::string_view name)
+{
+    if constexpr (requires { type_info<Owner>::json_names; }) {
+        for (RenamedInJson const& renamed : type_info<Owner>::json_names) {
+            std::size_t const dot = renamed.name.find('.');
+            std::string_view const owner = renamed.name.substr(0, dot == name.npos ? 0 : dot);
+            if (owner == case_name && renamed.name.substr(dot + 1) == name) {
+                return renamed.json_name;
+            }
+        }
+    }
+    return name;
+}
+
+/// Whether every value of `K` is written as a string, which can be a key of an object as it is.
+template <class K>
+inline constexpr bool is_json_text = std::is_same_v<K, String> || std::is_same_v<K, Bytes> ||
+                                     std::is_same_v<K, char32_t> || std::is_enum_v<K>;
+template <class K, class Tag> inline constexpr bool is_json_text<Unique<K, Tag>> = is_json_text<K>;
 
 // Separates the parts of arrays and objects.
 class JsonParts {
@@ -119,6 +153,13 @@ public:
     {
         out_ += first_ ? "" : ",";
         first_ = false;
+    }
+    /// Writes a key that is a JSON string already.
+    void quoted_key(std::string_view quoted)
+    {
+        next();
+        out_ += quoted;
+        out_ += ':';
     }
     void key(std::string_view name)
     {
@@ -146,12 +187,22 @@ template <class T> void write_json_map(std::string& out, T const& entries)
 {
     JsonParts parts(out, '{', '}');
     for (auto const& [key, value] : entries) {
-        parts.key(to_text(key).view());
+        // A key that is not a string is written as a string that holds its JSON.
+        std::string written;
+        write_json(written, key);
+        using K = std::remove_cvref_t<decltype(key)>;
+        if (is_json_text<K> || ((Sum<K> || Integer<K>)&&written.starts_with('"'))) {
+            parts.quoted_key(written);
+        } else {
+            parts.key(written);
+        }
         write_json(out, value);
     }
 }
 
-template <class T> void write_json_fields(std::string& out, T const& record)
+/// `record` is an `Owner`, or the payload of its case `case_name`.
+template <class Owner, class T>
+void write_json_fields(std::string& out, T const& record, std::string_view case_name)
 {
     bool positional = false;
     std::size_t count = 0;
@@ -167,7 +218,7 @@ template <class T> void write_json_fields(std::string& out, T const& record)
         content += first ? "" : ",";
         first = false;
         if (!positional) {
-            write_json_text(content, name);
+            write_json_text(content, json_name<Owner>(case_name, name));
             content += ':';
         }
         write_json(content, field);
@@ -187,13 +238,40 @@ template <class T> void write_json_sum(std::string& out, T const& sum)
         bool has_fields = false;
         for_each_field(payload, [&](std::string_view, auto const&) { has_fields = true; });
         if (!has_fields) {
-            write_json_text(out, case_name(sum));
+            write_json_text(out, json_name<T>({}, case_name(sum)));
             return;
         }
         JsonParts parts(out, '{', '}');
-        parts.key(case_name(sum));
-        write_json_fields(out, payload);
+        parts.key(json_name<T>({}, case_name(sum)));
+        write_json_fields<T>(out, payload, case_name(sum));
     });
+}
+
+/// Flags are written as they are printed: "Read | Write", or "none".
+template <class T> void write_json_enum(std::string& out, T value)
+{
+    std::string names;
+    if constexpr (Flags<T>) {
+        for (auto const& flag : type_info<T>::cases) {
+            if (flag_bits(flag.value) != 0 && flags_has(value, flag.value)) {
+                names += names.empty() ? "" : " | ";
+                names += json_name<T>({}, flag.name);
+            }
+        }
+        names = names.empty() ? "none" : names;
+    } else {
+        write_enum(names, value);
+    }
+    write_json_text(out, Flags<T> ? names : json_name<T>({}, names));
+}
+
+/// Parsers, ours included, round an integer beyond 64 bits, so it is written in a string.
+template <class T> void write_json_integer(std::string& out, T value)
+{
+    bool const is_exact = fits<std::int64_t>(value) || fits<std::uint64_t>(value);
+    out += is_exact ? "" : "\"";
+    write_number(out, value);
+    out += is_exact ? "" : "\"";
 }
 
 template <class T> void write_json(std::string& out, T const& value)
@@ -204,8 +282,8 @@ template <class T> void write_json(std::string& out, T const& value)
         out += value ? "true" : "false";
     } else if constexpr (std::is_floating_point_v<T>) {
         write_json_float(out, value);
-    } else if constexpr (Number<T> && !std::is_same_v<T, char32_t>) {
-        write_number(out, value);
+    } else if constexpr (Integer<T>) {
+        write_json_integer(out, value);
     } else if constexpr (std::is_same_v<T, None> || std::is_same_v<T, Unit>) {
         out += "null";
     } else if constexpr (OptionShape<T>) {
@@ -216,9 +294,13 @@ template <class T> void write_json(std::string& out, T const& value)
         write_json(out, *value);
     } else if constexpr (ResultShape<T>) {
         value.is_ok() ? write_json(out, *value) : write_json(out, value.error());
-    } else if constexpr (std::is_same_v<T, Duration> || std::is_same_v<T, Timestamp>) {
+    } else if constexpr (std::is_same_v<T, Bytes>) {
+        write_json_text(out, base64_encode(value, false).view());
+    } else if constexpr (std::is_same_v<T, Duration>) {
+        write_json_duration(out, value);
+    } else if constexpr (std::is_same_v<T, Timestamp>) {
         write_number(out, value.millis());
-    } else if constexpr (ListLike<T> || ArrayShape<T> || SetShape<T>) {
+    } else if constexpr (ListLike<T> || ArrayShape<T> || SetShape<T> || SliceShape<T>) {
         write_json_elements(out, value);
     } else if constexpr (MapShape<T>) {
         write_json_map(out, value);
@@ -227,14 +309,12 @@ template <class T> void write_json(std::string& out, T const& value)
         std::apply([&](auto const&... each) { ((parts.next(), write_json(out, each)), ...); },
                    value);
     } else if constexpr (std::is_enum_v<T>) {
-        std::string name;
-        write_enum(name, value);
-        write_json_text(out, name);
+        write_json_enum(out, value);
     } else if constexpr (Sum<T> && !HasToText<T>) {
         write_json_sum(out, value);
     } else if constexpr (Record<T> && !HasToText<T> && !std::is_same_v<T, Error> &&
                          !std::is_convertible_v<T const&, std::string_view>) {
-        write_json_fields(out, value);
+        write_json_fields<T>(out, value, {});
     } else {
         write_json_text(out, to_text(value).view());
     }

@@ -33,7 +33,11 @@ struct JsonPlace {
     }
     // Of an array, which must have so many if that is not negative.
     std::int64_t length(std::int64_t exactly = -1) const;
+    /// An integer of at most 64 bits.
     i128 integer(std::size_t bytes, bool is_signed) const;
+    /// The bits of a 128-bit integer, which is a number or a string of digits.
+    u128 wide_integer(bool is_signed) const;
+    Duration duration() const;
 };
 
 template <class T> void read_json_into(T& into, JsonPlace const& from);
@@ -43,6 +47,19 @@ template <class T> T read_json_as(JsonPlace const& from)
     T made{};
     read_json_into(made, from);
     return made;
+}
+
+/// Reads a field that is missing and has no default. Only an option may be, and it is null then.
+template <class T> void read_missing_json_field(T& into, JsonPlace const& place)
+{
+    if constexpr (OptionShape<T>) {
+        into = none;
+    } else if constexpr (BoxShape<T>) {
+        into = T::of_default();
+        read_missing_json_field(*into, place);
+    } else {
+        place.fail("is missing");
+    }
 }
 
 // `Owner` is the struct, or the type of the case `prefix`.
@@ -62,15 +79,16 @@ void read_json_fields(T& record, JsonPlace const& from, std::string_view prefix)
 {
     std::int64_t count = 0, position = 0;
     for_each_field(record, [&](std::string_view, auto const&) { ++count; });
-    for_each_field(record, [&]<class F>(std::string_view name, F& field) {
+    for_each_field(record, [&](std::string_view name, auto& field) {
+        std::string_view const key = json_name<Owner>(prefix, name);
         if (name[0] >= '0' && name[0] <= '9') {
             read_json_into(field, count == 1 ? from : (from.length(count), from.at(position++)));
-        } else if (Option<JsonValue> const found = from.value.get(name)) {
-            read_json_into(field, {*found, &from, name});
+        } else if (Option<JsonValue> const found = from.value.get(key)) {
+            read_json_into(field, {*found, &from, key});
         } else if (from.value.kind() != "object") {
             from.is_not("an object");
-        } else if (!OptionShape<F> && !has_default<Owner>(prefix, name)) {
-            JsonPlace{{}, &from, name}.fail("is missing");
+        } else if (!has_default<Owner>(prefix, name)) {
+            read_missing_json_field(field, {{}, &from, key});
         }
     });
 }
@@ -81,29 +99,51 @@ void read_json_case(T& sum, JsonPlace const& from, String names = {})
     using Cases = CasesOf<decltype(T::value)>;
     if constexpr (index == Cases::count) {
         from.is_not(String("one of") + names);
-    } else if (String const name = type_info<T>::cases[index];
+    } else if (String const name = json_name<T>({}, type_info<T>::cases[index]);
                from.value.as_string() == Option<String>(name) ||
                (from.value.len() == 1 && from.value.get(name))) {
         typename Cases::template At<index> payload{};
         read_json_fields<T>(payload, {from.value.get(name).unwrap_or(JsonValue()), &from, name},
-                            name);
+                            type_info<T>::cases[index]);
         sum = T{std::move(payload)};
     } else {
         read_json_case<T, index + 1>(sum, from, names + (index == 0 ? " " : ", ") + name);
     }
 }
 
-template <class T> void read_json_enum(T& into, JsonPlace const& from)
+/// Returns the case that is called `name` in JSON.
+template <class T> T read_json_enum_case(String const& name, JsonPlace const& from)
 {
     String names;
     for (auto const& known : type_info<T>::cases) {
-        if (from.value.as_string() == Option<String>(known.name)) {
-            into = known.value;
-            return;
+        String const known_name = json_name<T>({}, known.name);
+        if (name == known_name) {
+            return known.value;
         }
-        names += String(names.is_empty() ? "one of " : ", ") + known.name;
+        names += String(names.is_empty() ? "one of " : ", ") + known_name;
     }
     from.is_not(names);
+}
+
+template <class T> void read_json_enum(T& into, JsonPlace const& from)
+{
+    String const text = from.value.as_string().unwrap_or("");
+    if constexpr (Flags<T>) {
+        into = T{};
+        for (String const& name : text == "none" ? List<String>() : text.split(" | ")) {
+            into = flags_or(into, read_json_enum_case<T>(name, from));
+        }
+    } else {
+        into = read_json_enum_case<T>(text, from);
+    }
+}
+
+/// Returns the JSON value that `write_json_map` made the key from.
+template <class K> JsonValue read_json_key(String const& key)
+{
+    bool const is_text =
+        is_json_text<K> || (Sum<K> && !key.starts_with("{")) || (Integer<K> && sizeof(K) > 8);
+    return is_text ? to_json(key) : json_parse(key).unwrap_or(to_json(key));
 }
 
 template <template <class, class> class Map, class K, class V>
@@ -111,9 +151,7 @@ void read_json_entries(Map<K, V>& into, JsonPlace const& from)
 {
     into.clear();
     for (auto const& [key, value] : from.expect(from.value.as_object(), "an object")) {
-        constexpr bool is_text = std::is_same_v<K, String> || std::is_same_v<K, char32_t>;
-        JsonValue const name = is_text ? to_json(key) : json_parse(key).unwrap_or(to_json(key));
-        K const known = read_json_as<K>({name, &from, key});
+        K const known = read_json_as<K>({read_json_key<K>(key), &from, key});
         into.set(known, read_json_as<V>({value, &from, key}));
     }
 }
@@ -145,10 +183,17 @@ template <class T> void read_json_into([[maybe_unused]] T& into, JsonPlace const
         into = from.expect(letters.len() == 1 ? letters.get(0) : none, "one character");
     } else if constexpr (std::is_floating_point_v<T>) {
         into = static_cast<T>(from.expect(from.value.as_number(), "a number"));
+    } else if constexpr (std::is_same_v<T, i128> || std::is_same_v<T, u128>) {
+        into = static_cast<T>(from.wide_integer(is_signed<T>));
     } else if constexpr (Number<T>) {
         into = static_cast<T>(from.integer(sizeof(T), static_cast<T>(-1) < T{1}));
     } else if constexpr (std::is_same_v<T, Duration>) {
-        into = milliseconds(static_cast<std::int64_t>(from.integer(5, true)));
+        into = from.duration();
+    } else if constexpr (std::is_same_v<T, Bytes>) {
+        auto const bytes = base64_decode(from.expect(from.value.as_string(), "a string"));
+        into = from.expect(bytes.is_ok() ? some(*bytes) : none, "a string in base64");
+    } else if constexpr (std::is_same_v<T, Unit>) {
+        into = from.expect(from.value.is_null() ? some(Unit{}) : none, "null");
     } else if constexpr (std::is_same_v<T, Timestamp>) {
         into = Timestamp::from_milliseconds(read_json_as<std::int64_t>(from));
     } else if constexpr (OptionShape<T> || BoxShape<T> || ListLike<T> || SetShape<T>) {
@@ -170,10 +215,13 @@ template <class T> void read_json_into([[maybe_unused]] T& into, JsonPlace const
         read_json_enum(into, from);
     } else if constexpr (Sum<T> && HasTypeInfo<T>) {
         read_json_case(into, from);
-    } else if constexpr (Record<T> && HasTypeInfo<T>) {
-        read_json_fields<T>(into, from, {});
     } else {
-        from.fail("has a type that JSON cannot give");
+        // janusc refuses the other types (S2030).
+        static_assert(HasTypeInfo<T>, "this type cannot be read from JSON");
+        if (from.value.kind() != "object") {
+            from.is_not("an object");
+        }
+        read_json_fields<T>(into, from, {});
     }
 }
 

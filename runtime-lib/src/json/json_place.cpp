@@ -58,7 +58,7 @@ i128 JsonPlace::integer(std::size_t bytes, bool is_signed) const
         }
         number = large;
     }
-    i128 const limit = i128{1} << (std::min<std::size_t>(bytes, 9) * 8 - (is_signed ? 1 : 0));
+    i128 const limit = i128{1} << (bytes * 8 - (is_signed ? 1 : 0));
     if (i128 const lowest = is_signed ? -limit : 0; number >= limit || number < lowest) {
         is_not(String("an integer from ") + to_text(lowest) + " to " + to_text(limit - 1));
     }
