@@ -147,7 +147,8 @@ def janus_list(value):
 
 
 def janus_slice(value):
-    return janus_parts((value["first_"] + at).dereference() for at in range(int(value["length_"])))
+    first = value["held_"]["data_"] + value["offset_"]
+    return janus_parts((first + at).dereference() for at in range(int(value["length_"])))
 
 
 def janus_bytes(value):

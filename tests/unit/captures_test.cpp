@@ -77,6 +77,7 @@ TEST_CASE_METHOD(Captures, "a method that changes its receiver changes the varia
     Local* read = variable("read");
     auto* field = node<FieldAccess>(ExprKind::field);
     field->base = use(pushed);
+    field->type = i64();
     Closure* made = closure(both(call(push, {field, number(1)}), call(size, {use(read)})));
     function("outer", block({let(pushed, number(0)), let(read, number(0))}, made));
     find_captures(program, diagnostics);

@@ -125,6 +125,38 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "structs of these, actor references, replies, and functions that share no `var`. Borrowed "
      "values are not.",
      "message Msg { Look { at: []i64 } }\n"},
+    {Code::S3010,
+     "A method that changes a collection was given a function that changes the same collection.\n"
+     "One of the two changes would be lost. Make one change after the other.",
+     "func main() do\n"
+     "    var numbers = [2, 1]\n"
+     "    numbers.sort_by(|a, b| do\n"
+     "        numbers.push(a)\n"
+     "        a < b\n"
+     "    end)\n"
+     "end\n"},
+    {Code::S3011,
+     "A view of a list that is itself an element of a collection may be passed to a function or\n"
+     "bound with `let`. It cannot be kept elsewhere, because a later copy of the collection would\n"
+     "see what is written through it. Keep a list, `[T]`, or lend the element with `&mut`.",
+     "struct Cursor { row: []i64 }\n"
+     "func main() do\n"
+     "    var grid = [[1, 2]]\n"
+     "    let cursor = Cursor { row: grid[0] }\n"
+     "    println(cursor.row)\n"
+     "end\n"},
+    {Code::S3012,
+     "Collections call `eq`, `compare` and `hash` while they are searched or rearranged, so these\n"
+     "methods may not change a variable that holds values of their own type.",
+     "struct Key { id: i64 }\n"
+     "var keys: [Key] = []\n"
+     "impl Ord for Key {\n"
+     "    func compare(self, other: Key) -> i64 do\n"
+     "        keys.clear()\n"
+     "        self.id - other.id\n"
+     "    end\n"
+     "}\n"
+     "func main() do keys.sort() end\n"},
     {Code::S4001,
      "An import is looked for beside the importing file, then below the module root, then in the\n"
      "folders given with -I, as NAME.jan or NAME/mod.jan.",
@@ -208,6 +240,17 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    end\n"
      "    println(total)\n"
      "end\n"},
+    {Code::W0020,
+     "An element is lent to a call that also moves or copies the element's collection. The call\n"
+     "then works on an element of its own, which is written back when the call returns. Reading\n"
+     "the collection before that shows the old value. Pass the position or key instead.",
+     "var numbers = [1]\n"
+     "func grow(first: &mut i64) do\n"
+     "    numbers.push(2)\n"
+     "    first = 9\n"
+     "    println(numbers)\n"
+     "end\n"
+     "func main() do grow(&mut numbers[0]) end\n"},
     {Code::W0016,
      "A reminder calls the hook `on_reminder`. In a grain without that hook it never fires.\n"
      "Add `on_reminder(name, scheduled_at) do … end` to the grain.",

@@ -3,14 +3,18 @@
 #include "semantics/analyse/c_functions.hpp"
 #include "semantics/analyse/captures.hpp"
 #include "semantics/analyse/dropped_values.hpp"
+#include "semantics/analyse/exclusivity.hpp"
+#include "semantics/analyse/function_accesses.hpp"
 #include "semantics/analyse/growing_types.hpp"
 #include "semantics/analyse/imported_methods.hpp"
 #include "semantics/analyse/lost_updates.hpp"
+#include "semantics/analyse/lost_writes.hpp"
 #include "semantics/analyse/missing_hooks.hpp"
 #include "semantics/analyse/outside_actors.hpp"
 #include "semantics/analyse/recursive_types.hpp"
 #include "semantics/analyse/sent_values.hpp"
 #include "semantics/analyse/shared_variables.hpp"
+#include "semantics/analyse/stored_objects.hpp"
 #include "semantics/analyse/suspension.hpp"
 #include "semantics/analyse/task_sharing.hpp"
 #include "semantics/analyse/unchanged_state.hpp"
@@ -352,7 +356,12 @@ std::unique_ptr<Program> Analysis::run()
     WaitingVariants variants{environment_};
     infer_suspension(*program_, environment_.diagnostics, &variants);
     check_instances(environment_, ChangingCalls{environment_});
+    find_function_accesses(*program_);
     find_captures(*program_, environment_.diagnostics);
+    find_indirect_accesses(*program_);
+    refuse_lost_writes(*program_, environment_.diagnostics);
+    check_exclusivity(*program_, environment_.diagnostics);
+    find_stored_objects(*program_);
     find_unchanged_state(*program_);
     find_shared_variables(*program_);
     warn_of_shared_variables(*program_, environment_.diagnostics);

@@ -45,32 +45,4 @@ public:
     }
 };
 
-// The value `m[k]`, borrowed for one call in which the map may change its entries: what is written
-// comes back when the call is over, unless the key is gone by then.
-template <class Map> class BorrowedEntry {
-    using K = typename Map::key_type;
-    using V = typename Map::mapped_type;
-
-public:
-    BorrowedEntry(Map& map, detail::KeyAt<K> wanted)
-        : map_(map), key_(wanted.key), value_(map.at(wanted.key, wanted.where))
-    {}
-    BorrowedEntry(BorrowedEntry const&) = delete;
-    BorrowedEntry& operator=(BorrowedEntry const&) = delete;
-    ~BorrowedEntry()
-    {
-        if (map_.contains(key_)) {
-            map_.set(std::move(key_), std::move(value_));
-        }
-    }
-
-    V& value() { return value_; }
-
-private:
-    Map& map_;
-    K key_;
-    V value_;
-};
-template <class Map, class At> BorrowedEntry(Map&, At const&) -> BorrowedEntry<Map>;
-
 } // namespace janus

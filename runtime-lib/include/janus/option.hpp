@@ -105,6 +105,18 @@ public:
     constexpr T* operator->() { return &value_; }
     constexpr T const* operator->() const { return &value_; }
 
+    /// Returns the content, to be changed in place. Panics with P005 if there is none.
+    constexpr T& content(std::source_location where = std::source_location::current())
+    {
+        require(where);
+        return value_;
+    }
+    constexpr T const& content(std::source_location where = std::source_location::current()) const
+    {
+        require(where);
+        return value_;
+    }
+
     constexpr T unwrap(std::source_location where = std::source_location::current()) const&
     {
         require(where);

@@ -10,6 +10,8 @@
 #include <janus/values/fused.hpp>
 #include <janus/values/header_lines.hpp>
 #include <janus/values/hoisted.hpp>
+#include <janus/values/loan.hpp>
+#include <janus/values/trait_objects.hpp>
 
 // clang keeps their code beside the header; g++ would instantiate them again for each module.
 #ifdef __clang__

@@ -109,6 +109,15 @@ public:
     value_type&& operator*() && { return std::move(*held()); }
     value_type* operator->() { return held(); }
     value_type const* operator->() const { return held(); }
+    /// Returns the value, to be changed in place. Panics with P005 if there is none.
+    value_type& content(std::source_location at = std::source_location::current())
+    {
+        return require(at), *held();
+    }
+    value_type const& content(std::source_location at = std::source_location::current()) const
+    {
+        return require(at), *held();
+    }
     // Panics with P005 if there is none.
     E& error(std::source_location at = std::source_location::current()) &
     {

@@ -55,6 +55,21 @@ void panic_slice(long long first, long long end, long long length, std::source_l
                 where);
 }
 
+void panic_stale_view(std::source_location where)
+{
+    throw Panic("P007",
+                "cannot write through a view whose list was shortened or reordered since the view "
+                "was taken",
+                where);
+}
+
+void panic_conflicting_writes(std::source_location where)
+{
+    throw Panic("P007",
+                "a value was changed through a reference and under another name at the same time",
+                where);
+}
+
 } // namespace detail
 
 } // namespace janus

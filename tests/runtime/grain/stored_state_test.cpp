@@ -129,7 +129,7 @@ void change(Values& v, Values& copy, SeededRandom& random)
         [&] { in(v.list) ? ++v.list[n] : 0; },
         [&] { in(v.list) ? v.list.remove(rarely ? n : 0) : 0; },
         [&] { in(v.list) && rarely ? v.list.insert(n, 7) : v.inner.list.push(n); },
-        [&] { in(v.list) && rarely ? ++janus::Slice<std::int64_t>(v.list)[n] : 0; },
+        [&] { in(v.list) && rarely ? ++janus::Slice<std::int64_t>(v.list).change(n) : 0; },
         [&] { rarely ? v.list.sort() : void(v.inner.text = janus::to_text(n)); },
         [&] { rarely ? v.list.reverse() : void(copy.list.push(n)); },
         [&] { rarely ? std::swap(v.list, v.inner.list) : void(copy.map.remove(n)); },

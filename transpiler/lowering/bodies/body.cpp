@@ -190,7 +190,7 @@ void Body::finish(cpp::Expr value, Expr const& from, Target const& target)
     switch (target.kind) {
     case Target::Kind::discard: {
         bool const nothing = value.kind == cpp::ExprKind::name || value.text == "*";
-        if (nothing && (value.text.empty() || from.kind != ExprKind::call))
+        if (nothing && (value.text.empty() || from.kind != ExprKind::call || is_temporary(value)))
             return;
         if (from.type &&
             (from.type->kind == TypeKind::result || from.type->kind == TypeKind::parameter))
@@ -229,6 +229,8 @@ bool is_stored_value(Expr const& expression)
 void Body::into(Expr& expression, Target const& target)
 {
     bool const fresh = std::exchange(fresh_scope_, false);
+    if (expression.copies_objects && separated_ != &expression)
+        return finish(value(expression), expression, target);
     if (target.kind != Target::Kind::discard) {
         if (auto simple = simple_branching(expression, use_give))
             return finish(std::move(*simple), expression, target);

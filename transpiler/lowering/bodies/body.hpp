@@ -11,6 +11,7 @@
 #include "lowering/values/effects.hpp"
 #include "lowering/values/mentions.hpp"
 #include "lowering/values/number_facts.hpp"
+#include "semantics/analyse/accesses.hpp"
 
 #include <map>
 #include <optional>
@@ -160,7 +161,6 @@ private:
     bool is_last_use(semantics::Expr const& read) const;
     cpp::Expr spelled(semantics::Local const& local, source::Span span);
     cpp::Expr field(semantics::Expr& expression, Use use);
-    cpp::Expr slice(semantics::Expr& expression);
     bool is_constant(semantics::Expr const& expression) const;
     cpp::Expr element(semantics::Index const& made, cpp::Expr base, cpp::Expr at, bool reads);
     cpp::Expr interpolation(semantics::Expr& expression);
@@ -175,6 +175,7 @@ private:
     cpp::Expr convert(semantics::Expr& expression, Use use);
     cpp::Expr convert_nominal(semantics::Convert& made, Use use);
     cpp::Expr convert_result(semantics::Convert& made);
+    std::string trait_of(semantics::TypeRef dyn) const;
     cpp::Expr widened_error(cpp::Expr error, semantics::TypeRef from, semantics::TypeRef to,
                             source::Span span);
     cpp::Expr enum_case(semantics::Expr& expression);
@@ -190,7 +191,6 @@ private:
         Use use;
         bool place = false;   // a receiver: the place itself is meant, not its value
         bool borrows = false; // `&mut`: written through
-        bool holds = false;   // what it is a part of may go away meanwhile
     };
     /// How C++ orders the operands by itself.
     enum class Order : unsigned char { unspecified, left_to_right };
@@ -205,7 +205,6 @@ private:
     };
     Wanted take_wanted();
     void name_task(semantics::Call const& call, Wanted& wanted);
-    std::vector<cpp::Expr> operands(std::vector<Operand> const& wanted, Order order);
     cpp::Expr call(semantics::Expr& expression);
     std::string trait_method(semantics::Call const& call) const;
     std::string foreign_name(semantics::Function const& function,
@@ -216,8 +215,6 @@ private:
     cpp::Expr blocking_call(std::string const& function, std::vector<cpp::Expr> arguments);
     cpp::Expr call_value(semantics::Expr& expression);
     cpp::Expr function_value(semantics::Expr& expression);
-    static bool calls_back(std::span<semantics::Expr* const> arguments);
-    cpp::Expr steady_receiver(semantics::Call const& call, cpp::Expr receiver) const;
     semantics::TypeRef function_result(semantics::Call const& call) const;
     std::vector<Operand> arguments_of(semantics::Function const& function,
                                       std::span<semantics::Expr* const> arguments) const;
@@ -226,17 +223,55 @@ private:
     cpp::Expr awaited(cpp::Expr operand, std::string const& type, std::string_view hint,
                       semantics::TypeRef result, Wanted const& wanted);
 
-    // borrowing.cpp
-    void keep_receiver(semantics::Function const& function,
-                       std::span<semantics::Expr* const> arguments, cpp::Expr& spelled);
-    static bool is_far(semantics::Local const* root);
-    static bool reaches(semantics::Function const& function,
-                        std::span<semantics::Expr* const> arguments, semantics::Expr const& place);
-    static bool may_lose(semantics::Function const& function,
-                         std::span<semantics::Expr* const> arguments, std::size_t at);
-    cpp::Expr held_place(semantics::Expr& expression);
-    void copy_aliased(semantics::Function const& function,
-                      std::span<semantics::Expr* const> arguments, std::vector<cpp::Expr>& spelled);
+    // operands.cpp
+    /// An operand on its way into a C++ expression.
+    struct Lowered {
+        cpp::Expr text;
+        Effect effect = Effect::none;
+        bool is_place = false; // looked up when the operation runs, after all other operands
+        bool can_move = false; // a place in a collection or option
+        bool is_lent = false;  // has no text before `lend`
+    };
+    /// Evaluates the operands from left to right and then looks up those that are places. If the
+    /// `operation` that takes them may run code of the program, its references are protected.
+    std::vector<cpp::Expr> operands(std::vector<Operand> const& wanted, Order order,
+                                    semantics::Expr const* operation = nullptr);
+    Lowered lower_operand(Operand const& operand, Effect later, semantics::Expr const* operation);
+    bool is_temporary(cpp::Expr const& text) const;
+    void keep(Operand const& operand, Lowered& lowered);
+    bool must_keep(std::vector<Operand> const& wanted, std::vector<Lowered> const& lowered,
+                   std::size_t at, Order order) const;
+    std::vector<bool> needed_snapshots(std::vector<Operand> const& wanted,
+                                       std::vector<Lowered> const& lowered,
+                                       semantics::Expr const* operation) const;
+    /// Returns whether running `code` may change what a reference to `value` refers to.
+    template <class Code> bool may_change(Code& code, semantics::Expr const& value) const
+    {
+        return is_changed_by(semantics::accesses_of(code), value);
+    }
+    bool is_changed_by(semantics::Accesses const& code, semantics::Expr const& value) const;
+    /// Returns a copy of the value that no write can reach, not even one through a slice.
+    cpp::Expr snapshot(semantics::Expr const& value, cpp::Expr text) const;
+
+    // places.cpp
+    enum class Intent : unsigned char { read, change };
+    /// Returns the C++ expression that looks the place up. Indices are evaluated beforehand where
+    /// they have effects, or where code with the effect `later` runs before the lookup.
+    cpp::Expr place(semantics::Expr& expression, Effect later = Effect::none,
+                    Intent intent = Intent::change);
+    cpp::Expr place_of_element(semantics::Index& made, Effect later, Intent intent);
+    cpp::Expr slice(semantics::Expr& expression);
+    /// Evaluates the indices of a place now, so that it can be looked up any number of times.
+    void save_indices(semantics::Expr& place);
+    /// Returns the `janus::place_of(…)` of a place whose indices are saved.
+    cpp::Expr route(semantics::Expr& place);
+
+    // loans.cpp
+    bool needs_loan(semantics::Expr const& call, semantics::Expr const& argument) const;
+    cpp::Expr lend(semantics::Expr const& call, semantics::Expr& argument);
+    std::string open_loan(std::string type, std::string_view hint, std::vector<cpp::Expr> parts);
+    /// Makes the call and ends the loans of its arguments; returns the call's result.
+    cpp::Expr end_loans(semantics::Expr const& call, cpp::Expr called);
 
     // closure.cpp
     struct Captures {
@@ -297,7 +332,7 @@ private:
                    Target const& target);
     Stmts case_body(semantics::MatchArm& arm, cpp::Expr const& subject, bool copy,
                     Target const& target);
-    cpp::Expr subject(semantics::Expr& expression, std::string_view hint);
+    cpp::Expr subject(semantics::Expr& expression, std::string_view hint, bool is_changed = false);
     void declare_bindings(Bindings const& bindings, bool copy, Mentions const& used);
     bool declare_structured(semantics::CasePattern const& pattern, cpp::Expr const& payload,
                             bool copy);
@@ -313,8 +348,8 @@ private:
     void declare_cell(semantics::Local const& local, cpp::Expr value);
     void assign(semantics::Stmt& statement);
     void defer(semantics::Stmt& statement);
-    /// `later` is done while the place is held.
-    cpp::Expr place(semantics::Expr& expression, Effect later = Effect::none);
+    void compound_assign(semantics::Assign& made, cpp::Expr const& target);
+    void let_reference(semantics::Let& let);
 
     // region.cpp
     struct Region {
@@ -415,6 +450,9 @@ private:
         std::string in_bounds; // empty: not known before the loop
     };
     std::map<semantics::Index const*, Hoisted> hoisted_;
+    std::map<semantics::Expr const*, cpp::Expr> evaluated_; // what stands for these from now on
+    std::vector<std::string> open_loans_;                   // of the call that is being lowered
+    semantics::Expr const* separated_ = nullptr; // its trait objects are being copied already
     std::vector<Region> regions_;
     std::string turn_; // the variable that counts rounds; empty if nothing here does
 };

@@ -11,54 +11,6 @@ namespace janus::lowering {
 
 using namespace semantics;
 
-std::vector<cpp::Expr> Body::operands(std::vector<Operand> const& wanted, Order order)
-{
-    std::vector<cpp::Expr> made;
-    std::vector<Effect> effects;
-    auto const keep = [&](std::size_t i) {
-        Operand const& operand = wanted[i];
-        bool const is_place = operand.place && (root_of(*operand.expression) ||
-                                                operand.expression->kind == ExprKind::global);
-        if (effects[i] == Effect::none || is_place || is_void(operand.expression->type))
-            return;
-        // Later operands may have been spelled already.
-        cpp::Expr const held = cpp::name(
-            held_as(names_.make_in_front("value"), operand.expression->type, std::move(made[i])));
-        made[i] = operand.use.taken && !is_small(operand.expression->type) ? cpp::move(held) : held;
-        effects[i] = Effect::none;
-    };
-    for (std::size_t i = 0; i < wanted.size(); ++i) {
-        cpp::Expr one;
-        Stmts before = apart([&] {
-            Expr& expression = *wanted[i].expression;
-            if (is_void(expression.type) && !wanted[i].borrows)
-                one = value(expression, use_give); // `void` is a value like others here
-            else
-                one = wanted[i].holds     ? held_place(expression)
-                      : wanted[i].borrows ? place(expression)
-                                          : value(expression, wanted[i].use);
-        });
-        if (!before.empty()) {
-            for (std::size_t earlier = 0; earlier < i; ++earlier)
-                keep(earlier);
-            for (cpp::Stmt& statement : before)
-                add(std::move(statement));
-        }
-        bool const held = one.kind == cpp::ExprKind::name && temporaries_.contains(one.text);
-        effects.push_back(held ? Effect::none : effect_of(*wanted[i].expression));
-        made.push_back(std::move(one));
-    }
-    if (order == Order::left_to_right)
-        return made;
-    for (std::size_t i = 0; i < made.size(); ++i) {
-        for (std::size_t later = i + 1; later < made.size(); ++later) {
-            if (order_matters(effects[i], effects[later]))
-                keep(i);
-        }
-    }
-    return made;
-}
-
 Body::Wanted Body::take_wanted()
 {
     return {std::exchange(wanted_name_, {}), std::exchange(wanted_type_, {}), {}};
@@ -111,8 +63,7 @@ std::vector<Body::Operand> Body::arguments_of(Function const& function,
         bool const written =
             foreign ? is_mutable_place(*arguments[i]) : self && function.mutates_self;
         if (borrowed || written) {
-            wanted.push_back(
-                {arguments[i], use_read, borrowed || self, true, may_lose(function, arguments, i)});
+            wanted.push_back({arguments[i], use_read, borrowed || self, true});
             continue;
         }
         wanted.push_back({arguments[i], {deduced, by_value && !self}, self});
@@ -180,9 +131,12 @@ cpp::Expr Body::call(Expr& expression)
         callee = cpp::name(trait_method(made));
     }
     auto arguments = in_written_order(made);
-    copy_aliased(function, made.arguments, arguments);
-    if (function.owner && !function.is_static)
-        keep_receiver(function, made.arguments, arguments[0]);
+    // A method that waits refers to its receiver for longer than a temporary lives.
+    if (function.suspends && function.owner && !function.is_static &&
+        !is_small(made.arguments[0]->type) && !is_stored(*made.arguments[0]) &&
+        arguments[0].kind != cpp::ExprKind::name && !function.mutates_self)
+        arguments[0] =
+            cpp::name(temporary("receiver", made.arguments[0]->type, std::move(arguments[0])));
     cpp::Expr called = cpp::call(std::move(callee), std::move(arguments));
     if (!function.suspends)
         return called;
@@ -222,7 +176,7 @@ std::vector<cpp::Expr> Body::in_written_order(Call& call)
         last = argument->span.begin;
     }
     if (in_order) {
-        auto parts = operands(wanted, Order::unspecified);
+        auto parts = operands(wanted, Order::unspecified, &call);
         // Among overloads C++ prefers a template for any type.
         if (module_.names.is_overloaded(call.function))
             say_function_types(call, TypeKind::function, parts);
@@ -232,7 +186,7 @@ std::vector<cpp::Expr> Body::in_written_order(Call& call)
     std::vector<Operand> written;
     for (std::size_t const at : order)
         written.push_back(wanted[at]);
-    auto made = operands(written, Order::unspecified);
+    auto made = operands(written, Order::unspecified, &call);
     std::vector<cpp::Expr> arguments(made.size());
     for (std::size_t next = 0; next < order.size(); ++next)
         arguments[order[next]] = std::move(made[next]);
@@ -260,30 +214,6 @@ std::string Body::foreign_name(Function const& function, std::span<TypeRef const
     if (name.ends_with("<>"))
         name.insert(name.size() - 1, module_.spell(types[0]));
     return name;
-}
-
-/// Some argument is a function, which may reach what the caller has.
-bool Body::calls_back(std::span<Expr* const> arguments)
-{
-    return std::any_of(arguments.begin(), arguments.end(), [](Expr const* argument) {
-        return argument->type && argument->type->kind == TypeKind::function;
-    });
-}
-
-/// A collection that a method runs over while its closure changes it must be a copy.
-cpp::Expr Body::steady_receiver(Call const& call, cpp::Expr receiver) const
-{
-    Expr const& place = *call.arguments[0];
-    if (call.function->mutates_self || !is_mutable_place(place) || !calls_back(call.arguments))
-        return receiver;
-    bool changes = false;
-    for (Expr* argument : call.arguments) {
-        if (argument->kind == ExprKind::closure)
-            changes = changes || may_change(*as<Closure>(*argument).function->body, place);
-        else
-            changes = changes || argument->type->kind == TypeKind::function;
-    }
-    return changes ? cpp::call(module_.spell(place.type), {std::move(receiver)}) : receiver;
 }
 
 TypeRef Body::function_result(Call const& call) const
@@ -341,12 +271,10 @@ cpp::Expr Body::call_builtin(Expr& expression)
     for (std::size_t i = 0; i < made.arguments.size(); ++i) {
         bool const receiver = i == 0 && function.owner && !function.is_static;
         Use const use{deduced || receiver, !receiver && function.mutates_self};
-        bool const changed = receiver && function.mutates_self;
-        bool const holds =
-            changed && calls_back(made.arguments) && may_lose(function, made.arguments, 0);
-        wanted_operands.push_back({made.arguments[i], use, receiver, changed, holds});
+        bool const changed = (receiver && function.mutates_self) || borrows(function, i);
+        wanted_operands.push_back({made.arguments[i], use, receiver, changed});
     }
-    auto parts = operands(wanted_operands, Order::unspecified);
+    auto parts = operands(wanted_operands, Order::unspecified, &made);
     say_function_types(made, TypeKind::parameter, parts); // of what `fold` begins with
     spread_functions(made, parts);
     if (made.in_parallel)
@@ -368,7 +296,7 @@ cpp::Expr Body::call_builtin(Expr& expression)
     }
     if (function.is_static)
         return static_builtin(made, name, std::move(parts));
-    cpp::Expr receiver = steady_receiver(made, parts[0]);
+    cpp::Expr receiver = parts[0];
     if (made.arguments[0]->type->kind == TypeKind::slice && !of_slice(function))
         receiver = cpp::method(std::move(receiver), "list", {});
     parts.erase(parts.begin());
@@ -403,10 +331,9 @@ cpp::Expr Body::call_value(Expr& expression)
     std::vector<Operand> list{{made.callee, use_read, true}};
     for (std::size_t i = 0; i < made.arguments.size(); ++i) {
         bool const borrowed = borrows(made.callee->type, i);
-        list.push_back(
-            {made.arguments[i], borrowed ? use_read : use_give, borrowed, borrowed, borrowed});
+        list.push_back({made.arguments[i], borrowed ? use_read : use_give, borrowed, borrowed});
     }
-    auto parts = operands(list, Order::unspecified);
+    auto parts = operands(list, Order::unspecified, &made);
     cpp::Expr const callee = parts[0];
     parts.erase(parts.begin());
     cpp::Expr called = cpp::call(callee, std::move(parts));

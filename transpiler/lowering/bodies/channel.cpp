@@ -9,7 +9,10 @@ using namespace semantics;
 /// `for v in channel`: until it is closed and empty.
 void Body::for_channel(For& loop)
 {
-    cpp::Expr const channel = through_local(*loop.iterable, "channel");
+    cpp::Expr const channel =
+        may_change<Stmt>(loop, *loop.iterable)
+            ? cpp::name(temporary("channel", loop.iterable->type, value(*loop.iterable)))
+            : through_local(*loop.iterable, "channel");
     TypeRef const element = loop.iterable->type->arguments[0];
     cpp::Stmt made = cpp::statement(cpp::StmtKind::loop);
     made.body = block_of([&] {

@@ -1,6 +1,10 @@
 #include "lowering/bodies/body.hpp"
 
 #include "lowering/values/effects.hpp"
+#include "semantics/analyse/overlap.hpp"
+#include "semantics/program/places.hpp"
+
+#include <algorithm>
 
 namespace janus::lowering {
 
@@ -17,7 +21,7 @@ void Body::if_(Expr& expression, Target const& target)
         cpp::Expr const matched =
             subject(*made.condition, snake_case(to_string(made.condition->type)));
         test(*made.pattern, matched, bindings);
-        copy = is_mutable_place(*made.condition);
+        copy = is_mutable_place(*made.condition) || may_change(*made.then, *made.condition);
         condition = all_of(bindings.conditions);
     } else {
         condition = operands({{made.condition, use_read}}, Order::unspecified)[0];
@@ -197,7 +201,7 @@ void Body::catch_(Expr& expression, Target const& target)
     if (made.binding)
         bindings.locals.emplace_back(made.binding, cpp::method(cpp::name(name), "error", {}));
     Target const handler = valued && !leaves ? branch : Target{};
-    Stmts failure = arm_body(*made.handler, bindings, false, handler);
+    Stmts failure = arm_body(*made.handler, bindings, is_mutable_place(*made.operand), handler);
     cpp::Expr const failed = cpp::method(cpp::name(name), "is_error", {});
     if (!chooses) {
         if (!failure.empty())
@@ -245,17 +249,50 @@ void Body::coalesce(Expr& expression, Target const& target)
     add(cpp::if_(cpp::name(name), std::move(success), std::move(otherwise)));
 }
 
+/// Returns whether the rest of a `?.` chain calls a method that changes the option's content.
+static bool changes(Expr const& rest, Local const& content)
+{
+    auto const is_content = [&](Expr const* place) {
+        while (Expr const* const whole = whole_of(*place))
+            place = whole;
+        return place->kind == ExprKind::local && as<LocalRef>(*place).local == &content;
+    };
+    if (rest.kind == ExprKind::option_chain) {
+        auto const& inner = as<OptionChain>(rest);
+        return is_content(inner.operand) && changes(*inner.body, *inner.local);
+    }
+    return std::ranges::any_of(arguments_of(rest), [&](Expr const* argument) {
+        Expr const* const lent = lent_place(rest, *argument);
+        return lent && is_content(lent);
+    });
+}
+
 void Body::option_chain(Expr& expression, Target const& target)
 {
     auto& made = as<OptionChain>(expression);
-    std::string name;
-    static_cast<void>(attempt(*made.operand, name));
+    cpp::Expr option;
+    if (made.local->stands_for && changes(*made.body, *made.local)) {
+        // The arguments of the method may change the option, so its content is looked up again.
+        save_indices(*made.operand);
+        option = place(*made.operand, Effect::none, Intent::read);
+        bind(made.local, place(*made.local->stands_for));
+    } else {
+        std::string name;
+        if (made.operand->kind == ExprKind::local && may_change(*made.body, *made.operand))
+            name = temporary("attempt", made.operand->type, value(*made.operand));
+        else
+            static_cast<void>(attempt(*made.operand, name));
+        option = cpp::name(name);
+        bind(made.local, cpp::prefix("*", option));
+    }
     Target const branch = target.kind == Target::Kind::discard || is_void(expression.type)
                               ? Target{}
                               : option_target(target);
-    bind(made.local, cpp::prefix("*", cpp::name(name)));
     Stmts present = into_block(*made.body, branch);
-    add(cpp::if_(cpp::method(cpp::name(name), "is_some", {}), std::move(present)));
+    Stmts absent;
+    if (target.kind == Target::Kind::assign)
+        absent.push_back(cpp::assign(target.place, cpp::name("janus::none")));
+    add(cpp::if_(cpp::method(option, "is_some", {}), std::move(present), std::move(absent)));
     if (target.kind == Target::Kind::return_)
         leave(none_result());
 }

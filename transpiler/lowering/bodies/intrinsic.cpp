@@ -106,7 +106,8 @@ cpp::Expr Body::intrinsic(Expr& expression, Use)
         return cpp::call("janus::unhandled", {value(*made.arguments[0], use_read)});
     case Intrinsic::await_task: {
         Wanted const wanted = take_wanted();
-        cpp::Expr const task = value(*made.arguments[0], use_read);
+        cpp::Expr const task =
+            operands({{made.arguments[0], use_read}}, Order::unspecified, &expression)[0];
         return awaited(cpp::method(task, "join", {}), "auto", "joining", expression.type, wanted);
     }
     case Intrinsic::supervisor_child:
@@ -132,7 +133,7 @@ cpp::Expr Body::library_call(IntrinsicCall& made)
         wanted.push_back({argument, prints(made.intrinsic) && literal ? use_pass : use_read});
     }
     if (std::string_view const name = printer(made.intrinsic); !name.empty())
-        return cpp::call(std::string(name), operands(wanted, Order::unspecified));
+        return cpp::call(std::string(name), operands(wanted, Order::unspecified, &made));
     switch (made.intrinsic) {
     case Intrinsic::cache_get:
         return cached("get", operands(wanted, Order::unspecified));
@@ -156,7 +157,7 @@ cpp::Expr Body::library_call(IntrinsicCall& made)
         return cpp::call("janus::flags_has", operands(wanted, Order::unspecified));
     case Intrinsic::remind:
     case Intrinsic::forget: {
-        auto parts = operands(wanted, Order::left_to_right);
+        auto parts = operands(wanted, Order::unspecified);
         for (std::size_t at = 1; at < parts.size(); ++at)
             parts[at] = as_time(*wanted[at].expression, parts[at]);
         bool const reminds = made.intrinsic == Intrinsic::remind;
@@ -204,7 +205,7 @@ cpp::Expr Body::compared_assertion(IntrinsicCall& made, Binary& comparison)
 {
     module_.compares = true;
     auto parts =
-        operands({{comparison.left, use_read}, {comparison.right, use_read}}, Order::left_to_right);
+        operands({{comparison.left, use_read}, {comparison.right, use_read}}, Order::unspecified);
     auto const held = [&](cpp::Expr& part, Expr& operand, std::string_view hint) {
         bool const stays = part.kind == cpp::ExprKind::name && effect_of(operand) != Effect::any;
         if (!stays)
@@ -337,7 +338,7 @@ cpp::Expr Body::log(Expr& expression)
         wanted.push_back({made.arguments[i], use_read});
     TypeRef const type = made.arguments[0]->type;
     bool const text = type->kind == TypeKind::structure && type->structure->name == "String";
-    auto parts = operands(wanted, Order::unspecified);
+    auto parts = operands(wanted, Order::unspecified, &made);
     std::vector<cpp::Expr> arguments{text ? parts[0] : cpp::call("janus::to_text", {parts[0]})};
     std::vector<cpp::Expr> fields;
     for (std::size_t i = 1; i < parts.size(); ++i) {

@@ -252,9 +252,14 @@ cpp::Expr Body::iterated(Expr& iterable, For& loop, bool is_viewed)
     // The list that a view stands for would not see what is written through a slice or a `let`.
     bool const is_snapshot =
         &iterable != loop.iterable && (!root_of(iterable) || is_mutable_place(iterable));
-    bool const changes =
-        place && (may_change(*loop.body, iterable) || (is_snapshot && !round_of(loop)));
+    Accesses rounds = accesses_of(*loop.body);
+    rounds.waits = rounds.waits || loop.gives_way;
+    bool const is_slice = iterable.type->kind == TypeKind::slice;
+    bool const changes = ((place || is_slice) && is_changed_by(rounds, iterable)) ||
+                         (place && is_snapshot && !round_of(loop));
     cpp::Expr made = value(iterable, {true, place && changes});
+    if (is_slice && changes)
+        made = snapshot(iterable, std::move(made));
     bool const fresh = iterable.kind == ExprKind::call || iterable.kind == ExprKind::list ||
                        iterable.kind == ExprKind::range;
     bool const held = made.kind == cpp::ExprKind::name;

@@ -51,11 +51,15 @@ bool ends(std::vector<cpp::Stmt> const& body)
 
 } // namespace
 
-/// The matched value under a name, unless it is a place that can be named as it is.
-cpp::Expr Body::subject(Expr& expression, std::string_view hint)
+/// The matched value under a name, unless it is a place that can be named as it is. `is_changed`
+/// says that a guard may change the place between two tests.
+cpp::Expr Body::subject(Expr& expression, std::string_view hint, bool is_changed)
 {
     cpp::Expr made = value(expression, use_read);
-    bool const path = root_of(expression) != nullptr && expression.kind != ExprKind::index;
+    if (is_changed)
+        return cpp::name(temporary(hint, expression.type, snapshot(expression, std::move(made))));
+    bool const path = root_of(expression) != nullptr && expression.kind != ExprKind::index &&
+                      effect_of(expression) != Effect::any;
     bool const held = made.kind == cpp::ExprKind::name && temporaries_.contains(made.text);
     if (path || held)
         return made;
@@ -86,7 +90,11 @@ void Body::match(Expr& expression, Target const& target)
         declare_first(target);
         return into(*made.value, Target{});
     }
-    cpp::Expr const matched = subject(*made.value, snake_case(to_string(made.value->type)));
+    bool const is_changed = std::ranges::any_of(made.arms, [&](MatchArm const& arm) {
+        return arm.guard && may_change(*arm.guard, *made.value);
+    });
+    cpp::Expr const matched =
+        subject(*made.value, snake_case(to_string(made.value->type)), is_changed);
     bool const never = expression.type->kind == TypeKind::never;
     Target const arms =
         never || target.kind == Target::Kind::discard ? target : declare_first(target);
@@ -143,7 +151,7 @@ bool Body::declare_structured(CasePattern const& pattern, cpp::Expr const& paylo
         if (!element || element->kind != PatternKind::binding)
             return false;
         Local const* local = as<BindingPattern>(*element).local;
-        if (!mentions_.uses(local) || local->shared_cell || local->mutable_)
+        if (!mentions_.uses(local) || local->shared_cell || local->mutable_ || local->assigned)
             return false;
     }
     std::string names;
@@ -182,7 +190,7 @@ void Body::match_switch(Match& match, cpp::Expr const& subject, Target const& ta
 {
     Variants const& variants = *match.value->type->variants;
     std::string const type = module_.spell(match.value->type);
-    bool const copy = is_mutable_place(*match.value);
+    bool const copy = is_mutable_place(*match.value) || may_change<Expr>(match, *match.value);
     cpp::Stmt choice = cpp::statement(cpp::StmtKind::switch_);
     choice.value = variants.payload_free ? subject : cpp::call("janus::which", {subject});
     std::string const scope = variants.payload_free ? type + "::" : type + "::Case::";
@@ -254,7 +262,7 @@ void Body::go_on(Stmts& chain, Stmts rest, std::string const& taken)
 
 void Body::match_chain(Match& match, cpp::Expr const& subject, Target const& target)
 {
-    bool const copy = is_mutable_place(*match.value);
+    bool const copy = is_mutable_place(*match.value) || may_change<Expr>(match, *match.value);
     struct Branch {
         std::vector<cpp::Expr> conditions;
         Stmts body;

@@ -144,7 +144,7 @@ cpp::Expr Body::binary(Expr& expression)
     // An appended text may be built in the left operand's place.
     bool const appends = joins && (made.op == BinaryOp::add || made.op == BinaryOp::concatenate);
     Use const left{deduces || appends || !is_literal(*made.left), appends};
-    auto parts = operands({{made.left, left}, {made.right, use_pass}}, Order::unspecified);
+    auto parts = operands({{made.left, left}, {made.right, use_pass}}, Order::unspecified, &made);
     if (is_integer(type) && !module_.wrap && facts_.exact(made))
         return cpp::binary(std::string(spelling_of(made.op).symbol), parts[0], parts[1]);
     return compute(made.op, parts[0], parts[1], type);
@@ -238,17 +238,14 @@ cpp::Expr Body::convert_nominal(Convert& made, Use use)
         cpp::Expr inner = value(operand, {true, use.taken});
         return use.typed ? cpp::call(type, {std::move(inner)}) : inner;
     }
-    case Conversion::dynamic: {
-        std::string const trait =
-            "<" + module_.spell(*made.type->trait, made.type->arguments) + ">";
-        if (made.shares)
-            return cpp::call("janus::dyn_shared" + trait,
-                             {spelled(*as<LocalRef>(operand).local, operand.span)});
-        return cpp::call("janus::dyn" + trait, {value(operand, {true, use.taken})});
-    }
+    case Conversion::dynamic:
+        return cpp::call(
+            (made.type->trait->changes_objects ? "janus::changeable_dyn<" : "janus::dyn<") +
+                trait_of(made.type) + ">",
+            {value(operand, {true, use.taken})});
     case Conversion::to_slice:
         if (operand.type->kind == TypeKind::array)
-            return cpp::call(root_of(operand) ? "janus::Borrowed" : type, {place(operand)});
+            return cpp::call(type, {value(operand, use_read)});
         return cpp::call(type, {place(operand)});
     case Conversion::to_list:
         if (operand.type->kind == TypeKind::array)
@@ -264,6 +261,11 @@ cpp::Expr Body::convert_nominal(Convert& made, Use use)
         module_.unsupported(made.span, "this conversion to `" + to_string(made.type) + "`");
         return value(operand, use);
     }
+}
+
+std::string Body::trait_of(TypeRef dyn) const
+{
+    return module_.spell(*dyn->trait, dyn->arguments);
 }
 
 /// E1 → E2, case by case, where E2 has all cases of E1.

@@ -2,6 +2,8 @@
 
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
+#include "semantics/analyse/overlap.hpp"
+#include "semantics/program/places.hpp"
 
 namespace janus::lowering {
 
@@ -116,13 +118,14 @@ void Body::let(Stmt& statement)
     Local const& local = *made.local;
     if (made.value && is_waiting_end(*made.value))
         waiting_ends_.insert(&local);
-    if (local.reference) {
-        cpp::Expr borrowed = held_place(*made.value);
-        std::string const alias = names_.take(local.name);
-        bind(&local, cpp::name(alias));
-        return add(cpp::declare((mentions_.uses(&local) ? "" : "[[maybe_unused]] ") +
-                                    module_.spell(local.type) + "&",
-                                alias, std::move(borrowed)));
+    if (local.reference)
+        return let_reference(made);
+    if (local.is_disturbed) {
+        // Copies of the collections around the viewed list must not share it.
+        Expr& list = const_cast<Expr&>(*viewed_by(*made.value));
+        save_indices(list);
+        add(declaration("janus::Reference const", names_.make("unshared"),
+                        cpp::construct("janus::Reference", {route(list)})));
     }
     if (local.shared_cell) {
         cpp::Expr initial = made.value ? value(*made.value, use_give) : cpp::name("");
@@ -154,6 +157,24 @@ void Body::let(Stmt& statement)
     bind(&local, cpp::name(name), true);
 }
 
+/// A plain C++ reference serves unless the place may move, or be shared, while the name is in use.
+void Body::let_reference(Let& let)
+{
+    Local const& local = *let.local;
+    if (local.is_disturbed)
+        save_indices(*let.value);
+    cpp::Expr target = local.is_disturbed ? route(*let.value) : place(*let.value);
+    std::string const name = names_.take(local.name);
+    if (local.is_disturbed) {
+        bind(&local, cpp::prefix("*", cpp::name(name)));
+        return add(declaration("janus::Reference", name,
+                               cpp::construct("janus::Reference", {std::move(target)})));
+    }
+    bind(&local, cpp::name(name));
+    std::string const attribute = mentions_.uses(&local) ? "" : "[[maybe_unused]] ";
+    add(cpp::declare(attribute + module_.spell(local.type) + "&", name, std::move(target)));
+}
+
 void Body::let_pattern(Let& let)
 {
     Bindings bindings;
@@ -169,50 +190,6 @@ void Body::let_pattern(Let& let)
     declare_bindings(bindings, true, mentions_);
 }
 
-cpp::Expr Body::place(Expr& expression, Effect later)
-{
-    switch (expression.kind) {
-    case ExprKind::field: {
-        auto& made = as<FieldAccess>(expression);
-        cpp::Expr held = cpp::field(place(*made.base, later), module_.field(*made.field));
-        return made.field->boxed ? cpp::prefix("*", std::move(held)) : held;
-    }
-    case ExprKind::tuple_element: {
-        auto& made = as<TupleElement>(expression);
-        return cpp::call("std::get<" + std::to_string(made.index) + ">",
-                         {place(*made.base, later)});
-    }
-    case ExprKind::index: {
-        auto& made = as<Index>(expression);
-        cpp::Expr base = hoisted_.contains(&made) ? cpp::Expr() : place(*made.base, later);
-        cpp::Expr at = value(*made.index, use_pass);
-        Effect const effect = effect_of(*made.index);
-        if ((effect == Effect::any || order_matters(effect, later)) &&
-            !(at.kind == cpp::ExprKind::name && temporaries_.contains(at.text)))
-            at = cpp::name(temporary("at", made.index->type, std::move(at)));
-        if (hoisted_.contains(&made))
-            return hoisted_element(made, "own", std::move(at));
-        if (holds_elements_ && is_map(made.base->type))
-            return cpp::method(cpp::call("janus::BorrowedEntry", {std::move(base), std::move(at)}),
-                               "value", {});
-        if (holds_elements_ && made.base->type->kind != TypeKind::array) {
-            std::string const held = names_.make("element");
-            add(cpp::declare("auto const", held,
-                             cpp::call("janus::borrow", {std::move(base), std::move(at)})));
-            return cpp::index(cpp::name(held), cpp::name("0"));
-        }
-        return element(made, std::move(base), std::move(at), false);
-    }
-    case ExprKind::call:
-        // A value that a test against `null` has shown to be there.
-        if (auto const& made = as<Call>(expression); is_unwrap(*made.function))
-            return cpp::prefix("*", place(*made.arguments[0], later));
-        return value(expression, use_read);
-    default:
-        return value(expression, use_read);
-    }
-}
-
 void Body::assign(Stmt& statement)
 {
     auto& made = as<Assign>(statement);
@@ -226,15 +203,24 @@ void Body::assign(Stmt& statement)
         return add(cpp::expression(cpp::method(parts[0], "set", {parts[1], parts[2]})));
     }
     cpp::Expr const target = place(*made.target, effect_of(*made.value));
-    if (!made.compound) {
-        Target into_place;
-        into_place.kind = Target::Kind::assign;
-        into_place.place = target;
-        into(*made.value, into_place);
-        if (made.value->type->kind == TypeKind::void_)
-            add(cpp::assign(target, cpp::name("janus::Unit{}")));
-        return;
+    if (made.compound)
+        return compound_assign(made, target);
+    // C++ would read `tree.children[0]` while it overwrites `tree`.
+    if (!is_small(made.value->type) && !is_void(made.value->type) &&
+        semantics::may_change(module_.program, accesses_during(made), *made.value)) {
+        cpp::Expr copy = cpp::call(module_.spell(made.value->type), {value(*made.value, use_give)});
+        return add(cpp::assign(target, std::move(copy)));
     }
+    Target into_place;
+    into_place.kind = Target::Kind::assign;
+    into_place.place = target;
+    into(*made.value, into_place);
+    if (made.value->type->kind == TypeKind::void_)
+        add(cpp::assign(target, cpp::name("janus::Unit{}")));
+}
+
+void Body::compound_assign(Assign& made, cpp::Expr const& target)
+{
     if (!module_.wrap && facts_.counts(made))
         return add(cpp::expression(cpp::prefix("++", target)));
     TypeRef const type = made.target->type;
@@ -246,6 +232,11 @@ void Body::assign(Stmt& statement)
     bool const joins = type->kind == TypeKind::structure &&
                        (made.op == BinaryOp::add || made.op == BinaryOp::concatenate);
     cpp::Expr operand = value(*made.value, use_pass);
+    // The operand is complete before the target is looked up.
+    if (joins && can_move(*made.target) &&
+        (effect_of(*made.value) == Effect::any ||
+         disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target))))
+        operand = cpp::name(temporary("value", made.value->type, std::move(operand)));
     if (joins && is_list(type))
         return add(cpp::expression(cpp::method(target, "extend", {std::move(operand)})));
     if (joins || is_float(type) || type->kind == TypeKind::variants) {

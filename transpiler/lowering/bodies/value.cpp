@@ -33,6 +33,14 @@ std::string case_type(ModuleContext const& module, TypeRef owner, Case const& on
 
 cpp::Expr Body::value(Expr& expression, Use use)
 {
+    if (auto const known = evaluated_.find(&expression); known != evaluated_.end())
+        return known->second;
+    if (expression.copies_objects && separated_ != &expression) {
+        Expr const* const outer = std::exchange(separated_, &expression);
+        cpp::Expr shared = value(expression, use_take);
+        separated_ = outer;
+        return cpp::call("janus::separated", {std::move(shared)});
+    }
     // C++ has no value of what does not come back, nor of what comes back with nothing.
     bool const never = expression.type && expression.type->kind == TypeKind::never;
     bool const nothing = expression.type && expression.type->kind == TypeKind::void_;
@@ -69,9 +77,9 @@ cpp::Expr Body::written(Expr& expression, Use use)
     case ExprKind::self_reference:
         return cpp::call("janus::self<" + module_.spell(*shape_.actor) + ">", {});
     case ExprKind::call:
-        return call(expression);
+        return end_loans(expression, call(expression));
     case ExprKind::call_value:
-        return call_value(expression);
+        return end_loans(expression, call_value(expression));
     case ExprKind::field:
         return field(expression, use);
     case ExprKind::tuple_element: {
@@ -84,7 +92,7 @@ cpp::Expr Body::written(Expr& expression, Use use)
         if (hoisted_.contains(&made))
             return hoisted_element(made, "at", value(*made.index, use_pass));
         auto parts =
-            operands({{made.base, use_read}, {made.index, use_pass}}, Order::left_to_right);
+            operands({{made.base, use_read, true}, {made.index, use_pass}}, Order::left_to_right);
         return element(made, parts[0], parts[1], !is_constant(*made.base));
     }
     case ExprKind::slice:
@@ -110,7 +118,7 @@ bool Body::is_constant(Expr const& expression) const
     case ExprKind::local: {
         Local const& local = *as<LocalRef>(expression).local;
         return !local.mutable_ && !local.assigned && !local.shared_cell && !local.reference &&
-               !owned_.contains(&local);
+               !local.stands_for && !owned_.contains(&local);
     }
     case ExprKind::global:
         return !as<GlobalRef>(expression).global->mutable_ &&
@@ -362,37 +370,6 @@ cpp::Expr Body::field(Expr& expression, Use)
     return access.field->boxed ? cpp::prefix("*", std::move(made)) : made;
 }
 
-cpp::Expr Body::slice(Expr& expression)
-{
-    auto& made = as<Slice>(expression);
-    bool const views = expression.type->kind == TypeKind::slice &&
-                       made.base->type->kind != TypeKind::slice && root_of(*made.base) != nullptr;
-    std::vector<Operand> wanted{{made.base, use_read, views, views}};
-    if (made.low)
-        wanted.push_back({made.low, use_pass});
-    if (made.high)
-        wanted.push_back({made.high, made.exclusive ? use_pass : use_read});
-    auto parts = operands(wanted, Order::unspecified);
-    std::vector<cpp::Expr> bounds;
-    bounds.push_back(made.low ? parts[1] : cpp::literal("0", cpp::Literal::number));
-    if (made.high) {
-        cpp::Expr end = parts.back();
-        if (!made.exclusive)
-            end = cpp::call("janus::add", {end, cpp::literal("1", cpp::Literal::number)});
-        bounds.push_back(std::move(end));
-    }
-    if (expression.type->kind != TypeKind::slice)
-        return cpp::method(parts[0], "slice", std::move(bounds));
-    if (!made.high) {
-        cpp::Expr const whole = parts[0];
-        bool const named = whole.kind == cpp::ExprKind::name;
-        parts[0] = named ? whole : cpp::name(temporary("whole", made.base->type, whole));
-        bounds.push_back(cpp::method(parts[0], "len", {}));
-    }
-    bounds.insert(bounds.begin(), parts[0]);
-    return cpp::call("janus::view", std::move(bounds));
-}
-
 cpp::Expr Body::interpolation(Expr& expression)
 {
     auto& made = as<Interpolation>(expression);
@@ -401,7 +378,7 @@ cpp::Expr Body::interpolation(Expr& expression)
         if (part.value)
             wanted.push_back({part.value, use_read});
     }
-    auto parts = operands(wanted, Order::unspecified);
+    auto parts = operands(wanted, Order::unspecified, &expression);
     std::vector<cpp::Expr> texts;
     std::size_t next = 0;
     for (InterpolationPart& part : made.parts) {
@@ -449,7 +426,8 @@ cpp::Expr Body::map(Expr& expression)
     std::vector<Operand> wanted;
     for (Expr* entry : made.entries)
         wanted.push_back({entry, use_give});
-    auto parts = operands(wanted, Order::left_to_right);
+    // The constructor of an entry sees references, as that of a tuple does.
+    auto parts = operands(wanted, Order::unspecified);
     std::vector<cpp::Expr> pairs;
     for (std::size_t i = 0; i + 1 < parts.size(); i += 2)
         pairs.push_back(cpp::construct("", {parts[i], parts[i + 1]}));

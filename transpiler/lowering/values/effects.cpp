@@ -1,8 +1,5 @@
 #include "lowering/values/effects.hpp"
 
-#include "lowering/module_context.hpp"
-#include "lowering/values/computation.hpp"
-#include "semantics/analyse/waits.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 
@@ -35,7 +32,8 @@ Effect of_children(Expr& expression)
 
 Effect of_local(Local const& local)
 {
-    bool const changes = local.mutable_ || local.assigned || local.shared_cell || local.self;
+    bool const changes =
+        local.mutable_ || local.assigned || local.shared_cell || local.self || local.has_alias;
     return changes ? Effect::reads : Effect::none;
 }
 
@@ -172,6 +170,19 @@ Local const* root_of(Expr const& place)
     }
 }
 
+bool is_stored(Expr const& value)
+{
+    if (value.kind == ExprKind::local || value.kind == ExprKind::global)
+        return true;
+    return value.kind != ExprKind::call && whole_of(value) && is_stored(*whole_of(value));
+}
+
+bool can_move(Expr const& place)
+{
+    std::optional<Path> const path = path_of(place);
+    return path && !path->is_fixed();
+}
+
 static bool element_of(Expr const& place)
 {
     Expr const* part = &place;
@@ -192,77 +203,6 @@ bool is_mutable_place(Expr const& place)
 }
 
 namespace {
-
-/// Looks for anything that could write to one variable.
-class Writes final : public Visitor {
-public:
-    explicit Writes(Local const* root) : root_(root)
-    {
-        far_ = !root || root->kind == LocalKind::state || root->shared_cell || root->self ||
-               root->reference;
-    }
-
-    using Visitor::visit;
-
-    void visit(Expr*& slot) override
-    {
-        if (slot->kind == ExprKind::call)
-            call(as<Call>(*slot));
-        // Code that runs elsewhere may reach state, globals and shared cells.
-        found = found ||
-                (far_ && (slot->kind == ExprKind::call_value ||
-                          (slot->kind == ExprKind::intrinsic && effect_of(*slot) == Effect::any)));
-        if (slot->kind == ExprKind::call_value) {
-            auto const& called = as<CallValue>(*slot);
-            for (std::size_t i = 0; i < called.arguments.size(); ++i)
-                if (borrows(called.callee->type, i))
-                    write(*called.arguments[i]);
-        }
-        found = found || (far_ && waits(*slot));
-        if (!found)
-            for_each_child(*slot, *this);
-    }
-
-    void visit(Stmt*& slot) override
-    {
-        if (slot->kind == StmtKind::assign)
-            write(*as<Assign>(*slot).target);
-        found = found || (far_ && receives(*slot));
-        if (!found)
-            for_each_child(*slot, *this);
-    }
-
-    bool found = false;
-
-private:
-    /// A reference may be another name for anything.
-    void write(Expr const& place)
-    {
-        Local const* target = changed_local(place);
-        bool const aliases = (target && target->reference) || (root_ && root_->reference);
-        bool const is_scalar = target && is_small(target->type) && !target->reference;
-        found = found || target == root_ || (aliases && !is_scalar);
-    }
-
-    void call(Call& call)
-    {
-        Function const& function = *call.function;
-        for (std::size_t i = 0; i < call.arguments.size(); ++i)
-            if (borrows(function, i) || (i == 0 && function.mutates_self))
-                write(*call.arguments[i]);
-        bool const own =
-            function.kind == FunctionKind::builtin || function.kind == FunctionKind::extern_;
-        bool const on_root = !call.arguments.empty() && root_of(*call.arguments[0]) == root_;
-        found = found || ((far_ || on_root) && !own && !is_pure(function));
-        for (Expr const* argument : call.arguments) {
-            bool const calls_back = argument->type && argument->type->kind == TypeKind::function;
-            found = found || (far_ && calls_back && argument->kind != ExprKind::closure);
-        }
-    }
-
-    Local const* root_;
-    bool far_ = false;
-};
 
 class Breaks final : public Visitor {
 public:
@@ -289,16 +229,6 @@ private:
 };
 
 } // namespace
-
-bool may_change(Expr& body, Expr const& place)
-{
-    if (!is_mutable_place(place))
-        return false;
-    Writes writes(root_of(place));
-    Expr* root = &body;
-    writes.visit(root);
-    return writes.found;
-}
 
 bool breaks_out(Expr& body)
 {

@@ -1,5 +1,5 @@
-//! The effects of an expression, as far as order of evaluation is concerned, and whether a body may
-//! change a place. Conservative. Pure; any thread.
+//! The effects of an expression, as far as order of evaluation is concerned. Conservative. Pure;
+//! any thread.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -25,8 +25,11 @@ inline bool order_matters(Effect first, Effect second)
 /// The variable, parameter or state field a place belongs to; null if it is no place of one.
 semantics::Local const* root_of(semantics::Expr const& place);
 
-/// Whether running `body` may change what `place` holds.
-bool may_change(semantics::Expr& body, semantics::Expr const& place);
+/// Returns whether reading the value yields a reference into a variable, rather than a temporary.
+bool is_stored(semantics::Expr const& value);
+
+/// Returns whether the expression is a place inside a collection or an option.
+bool can_move(semantics::Expr const& place);
 
 /// Whether a `break` in here leaves a loop around it.
 bool breaks_out(semantics::Expr& body);

@@ -110,7 +110,7 @@ private:
 
     void use(LocalRef const& reference)
     {
-        if (captured_ > 0)
+        if (captured_ > 0 || reference.local->has_alias)
             pinned_.insert(reference.local);
         uses_.push_back({reference.local, &reference, branch_, statement_, loops_});
     }

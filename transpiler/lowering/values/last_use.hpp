@@ -1,6 +1,7 @@
 //! Finds the places where a local is read for the last time, so that its content may be moved out.
 //! Conservative: a read counts as last only if no other read of the local can run after it or
-//! within the same statement, no loop repeats it and no closure or `defer` sees the local. Pure.
+//! within the same statement, no loop repeats it and no closure, `defer` or alias sees the local.
+//! Pure.
 #pragma once
 
 #include "semantics/program/program.hpp"

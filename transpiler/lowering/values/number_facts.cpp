@@ -1,5 +1,6 @@
 #include "lowering/values/number_facts.hpp"
 
+#include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
@@ -88,15 +89,8 @@ public:
 
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::call) {
-            auto const& made = as<Call>(*slot);
-            auto const& parameters = made.function->parameters;
-            for (std::size_t i = 0; i < made.arguments.size(); ++i) {
-                bool const borrowed = i < parameters.size() && parameters[i]->reference;
-                if (made.arguments[i] && (borrowed || made.function->mutates_self))
-                    others_.insert(variable(*made.arguments[i]));
-            }
-        }
+        for (Expr const* argument : changed_arguments(*slot))
+            others_.insert(variable(*argument));
         for_each_child(*slot, *this);
     }
 
@@ -114,10 +108,8 @@ private:
         Local const* local = made.local;
         if (made.pattern && made.pattern->kind == PatternKind::binding)
             local = as<BindingPattern>(*made.pattern).local;
-        if (local && local->reference && made.value)
-            others_.insert(variable(*made.value));
-        bool const fits = local && !local->shared_cell && !local->reference && made.value &&
-                          is_integer(local->type) && integer_bits(local->type) == 64;
+        bool const fits = local && !local->shared_cell && !local->reference && !local->has_alias &&
+                          made.value && is_integer(local->type) && integer_bits(local->type) == 64;
         if (fits && literal(*made.value))
             begun_.insert(local);
     }

@@ -1,5 +1,6 @@
 #include "semantics/analyse/captures.hpp"
 
+#include "semantics/analyse/accesses.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 
@@ -49,7 +50,8 @@ private:
     void give(Call& call, std::size_t at);
     void visit_closure(Closure& closure);
     void visit_call(Call& call);
-    void change(Expr const& place);
+    void change(Local* local);
+    void change_through_views(Expr const& call);
 
     Program& program_;
     diagnostics::Diagnostics& diagnostics_;
@@ -90,14 +92,21 @@ void CaptureFinder::use(Local& local)
     }
 }
 
-void CaptureFinder::change(Expr const& place)
+void CaptureFinder::change(Local* local)
 {
-    Local* const local = changed_local(place);
     if (!local)
         return;
     changed_.insert(local);
     for (Frame& frame : frames_)
         frame.changes_self = frame.changes_self || local->self;
+}
+
+void CaptureFinder::change_through_views(Expr const& call)
+{
+    for (Expr const* argument : arguments_of(call))
+        if (argument->type->kind == TypeKind::slice || argument->type->kind == TypeKind::dyn)
+            for (Local* local : written_locals(accesses_through(call, *argument)))
+                change(local);
 }
 
 void CaptureFinder::visit_closure(Closure& closure)
@@ -129,6 +138,9 @@ void CaptureFinder::give(Call& call, std::size_t at)
 
 void CaptureFinder::visit(Expr*& slot)
 {
+    for (Expr const* argument : changed_arguments(*slot))
+        change(changed_local(*argument));
+    change_through_views(*slot);
     switch (slot->kind) {
     case ExprKind::local:
         use(*as<LocalRef>(*slot).local);
@@ -136,9 +148,6 @@ void CaptureFinder::visit(Expr*& slot)
         return;
     case ExprKind::call_value: {
         auto& called = as<CallValue>(*slot);
-        for (std::size_t at = 0; at < called.arguments.size(); ++at)
-            if (borrows(called.callee->type, at))
-                change(*called.arguments[at]);
         if (called.callee->kind != ExprKind::local)
             break;
         use(*as<LocalRef>(*called.callee).local);
@@ -151,23 +160,10 @@ void CaptureFinder::visit(Expr*& slot)
         return;
     case ExprKind::call: {
         auto const& call = as<Call>(*slot);
-        if (call.function->mutates_self && !call.arguments.empty())
-            change(*call.arguments[0]);
-        for (std::size_t at = 0; at < call.arguments.size(); ++at)
-            if (borrows(*call.function, at))
-                change(*call.arguments[at]);
         for (std::size_t at = 0; at < call.arguments.size(); ++at)
             give(as<Call>(*slot), at);
         return;
     }
-    case ExprKind::convert:
-        // An object that is the variable itself keeps it alive as a closure would.
-        if (as<Convert>(*slot).shares) {
-            Local* local = as<LocalRef>(*as<Convert>(*slot).operand).local;
-            captured_.insert(local);
-            changed_.insert(local);
-        }
-        break;
     default:
         break;
     }
@@ -177,7 +173,8 @@ void CaptureFinder::visit(Expr*& slot)
 void CaptureFinder::visit(Stmt*& slot)
 {
     if (slot->kind == StmtKind::assign)
-        change(*as<Assign>(*slot).target);
+        for (Local* local : written_locals(accesses_during(as<Assign>(*slot))))
+            change(local);
     if (slot->kind == StmtKind::let) {
         auto const& let = as<Let>(*slot);
         holder_ = let.value && let.value->kind == ExprKind::closure ? let.local : nullptr;
@@ -188,7 +185,8 @@ void CaptureFinder::visit(Stmt*& slot)
 void CaptureFinder::mark_shared_cells()
 {
     for (Local* local : captured_)
-        local->shared_cell = !local->self && changed_.contains(local);
+        local->shared_cell =
+            !local->self && (changed_.contains(local) || (local->has_alias && local->mutable_));
 }
 
 /// Functions that a kept closure uses are kept with it. Later closures use earlier ones.

@@ -44,12 +44,10 @@ public:
         case ExprKind::spawn_task:
             changes = true;
             break;
-        case ExprKind::convert: {
-            auto const& made = as<Convert>(*slot);
-            bool const borrows = made.shares || made.conversion == Conversion::to_slice;
-            changes = changes || (borrows && is_state(*made.operand));
+        case ExprKind::convert:
+        case ExprKind::slice:
+            changes = changes || (viewed_by(*slot) && is_state(*slot));
             break;
-        }
         case ExprKind::intrinsic: {
             Intrinsic const which = as<IntrinsicCall>(*slot).intrinsic;
             changes = changes || which == Intrinsic::remind || which == Intrinsic::forget;

@@ -47,4 +47,10 @@ std::vector<Function*> dynamic_methods(Trait const& trait)
     return all;
 }
 
+bool has_waiting_methods(TypeRef type)
+{
+    return type->kind == TypeKind::dyn &&
+           std::ranges::any_of(dynamic_methods(*type->trait), &Function::suspends);
+}
+
 } // namespace janus::semantics

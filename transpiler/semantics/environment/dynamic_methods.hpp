@@ -13,4 +13,7 @@ bool is_dynamic(Function const& method);
 /// Those of the trait and of its supertraits, each once, supertraits first.
 std::vector<Function*> dynamic_methods(Trait const& trait);
 
+/// Returns whether the type is a `&dyn` of a trait with an `async` method.
+bool has_waiting_methods(TypeRef type);
+
 } // namespace janus::semantics

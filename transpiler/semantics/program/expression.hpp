@@ -41,6 +41,14 @@ struct Local {
     bool self = false;            // a method's `self`
     bool reference = false;       // `&mut`: another name for a place of somebody else
     Function* function = nullptr; // a nested function: the local is its closure
+    /// The place that `let name = &mut place` or `place?.` names; null for any other local.
+    Expr* stands_for = nullptr;
+    /// The value of a `let` that is a slice; null for any other local.
+    Expr const* view_of = nullptr;
+    /// A reference, slice or trait object refers to the local or a part of it.
+    bool has_alias = false;
+    /// The local refers into a collection that may be changed or copied while it is in scope.
+    bool is_disturbed = false;
 };
 
 enum class ExprKind : std::uint8_t {
@@ -97,6 +105,7 @@ struct Expr {
     ExprKind kind{};
     Span span;
     TypeRef type = nullptr;
+    bool copies_objects = false; // the value is stored, and needs its own trait objects
 };
 
 /// integer (of any integer type, or char; as two's complement 128 bits), boolean.
@@ -216,7 +225,7 @@ enum class Conversion : std::uint8_t {
 struct Convert : Expr {
     Conversion conversion{};
     Expr* operand = nullptr;
-    bool shares = false; // dynamic: the object is the operand's variable, not a copy
+    bool shares = false; // dynamic: an argument that stands for the operand, not for a copy
 };
 /// Every field has its value, in declaration order.
 struct Construct : Expr {

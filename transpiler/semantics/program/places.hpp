@@ -17,4 +17,25 @@ bool is_inside_option(Expr const& place);
 /// The local that an assignment to this place changes: `p` for `p.items[2].x`; or null.
 Local* changed_local(Expr const& place);
 
+/// Returns the value that this one is a field, an element or the content of, or null. Unlike
+/// `around` it does not look through slices and conversions, whose results are not places.
+Expr const* whole_of(Expr const& part);
+/// Returns the variable that a place belongs to, as a `LocalRef` or `GlobalRef`. For an expression
+/// that is not a place, returns the temporary value that it is a part of.
+Expr const& variable_of(Expr const& place);
+/// Returns what a newly made slice, or a `&dyn` argument, refers to. Null for other expressions.
+Expr const* viewed_by(Expr const& view);
+
+/// Returns the arguments of a call of a function or function value; none for other expressions.
+std::span<Expr* const> arguments_of(Expr const& call);
+/// Returns the `&mut` arguments of a call, and its receiver if the call changes it. A receiver that
+/// is a slice or a trait object stays as it is.
+std::vector<Expr*> changed_arguments(Expr const& call);
+/// Returns the function that the expression always evaluates to, or null if it is not known.
+Function const* named_function(Expr const& value);
+/// Returns whether the parameter is declared as a function.
+bool takes_callback(Function const& function, std::size_t parameter);
+/// Returns whether any parameter is declared as a function.
+bool takes_callbacks(Function const& function);
+
 } // namespace janus::semantics

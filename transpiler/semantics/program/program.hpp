@@ -4,6 +4,7 @@
 //! Janus any more.
 #pragma once
 
+#include "semantics/program/access.hpp"
 #include "semantics/program/expression.hpp"
 #include "semantics/program/type.hpp"
 #include "source/source_file.hpp"
@@ -95,6 +96,7 @@ struct Trait : Entity {
     std::vector<Function*> methods;   // with body: default
     std::vector<TypeRef> supertraits; // of kind dyn
     TypeRef self = nullptr;           // kind parameter
+    bool changes_objects = false;     // a call through `&dyn` may change the object
 };
 struct Impl {
     Trait* trait = nullptr;     // null: inherent
@@ -141,6 +143,7 @@ struct Function : Entity {
     std::optional<std::int64_t> reductions; // @reductions
     Expr* body = nullptr;                   // null: extern, builtin
     std::vector<Expr*> defaults;            // one per parameter, null where there is none
+    Accesses accesses;                      // those of a call that the caller can notice
 };
 
 inline bool is_flags(TypeRef type)
@@ -398,6 +401,16 @@ struct Program {
     std::deque<Local> locals;
     std::deque<source::SourceFile> prelude_sources; // the prelude's names point into these
     std::deque<ast::Module> prelude_syntax;
+
+    Accesses of_function_values; ///< What calling any function value may do.
+    Accesses of_impls;           ///< What any `eq`, `compare`, `hash` or `to_string` may do.
+    Accesses during_waits;       ///< What other code may do while a function waits.
+
+    /// Returns whether all code is known. It is not in a library, which has no `main`.
+    bool is_whole() const
+    {
+        return std::ranges::any_of(modules, [](Module const* one) { return one->main != nullptr; });
+    }
 };
 
 } // namespace janus::semantics

@@ -1,8 +1,8 @@
 #pragma once
-// Dyn<Trait>: Janus's `&dyn Trait`, some object that implements a trait. A reference: copies mean
-// the same object, which lives as long as any of them. `dyn` makes one of a value (a copy of it),
-// `dyn_shared` one of a variable in a shared cell. Calling it is as safe across threads as the
-// object is. Two are equal if they mean the same object.
+// Dyn<Trait>: Janus's `&dyn Trait`, some object that implements a trait. It is a handle: C++ copies
+// mean the same object, which lives as long as any of them. Where Janus stores an object that can
+// change, generated code gives it a copy of its own (trait_objects.hpp). Calling it is as safe
+// across threads as the object is. Two are equal if they mean the same object.
 
 #include <memory>
 #include <utility>
@@ -13,10 +13,26 @@ namespace janus {
 
 template <class Trait> class Dyn {
 public:
+    /// Replaces the handle by one whose object nobody else can reach.
+    using Separate = void (*)(std::shared_ptr<Trait>& handle);
+
     Dyn() = default; // gets its object before anybody looks at it
-    explicit Dyn(std::shared_ptr<Trait> object) : object_(std::move(object)) {}
+    /// `how` is null for an object that never changes, which handles may therefore share.
+    explicit Dyn(std::shared_ptr<Trait> object, Separate how = nullptr)
+        : object_(std::move(object)), separate_(how)
+    {}
 
     Trait* operator->() const { return object_.get(); }
+
+    /// Makes this handle mean a copy of the object, if other handles could see it change.
+    void separate()
+    {
+        if (separate_ != nullptr) {
+            separate_(object_);
+        }
+    }
+    /// Returns whether other handles mean the same object.
+    bool is_shared() const { return object_.use_count() > 1; }
 
     String to_text() const { return String("&dyn"); }
 
@@ -24,16 +40,14 @@ public:
 
 private:
     std::shared_ptr<Trait> object_;
+    Separate separate_ = nullptr;
 };
 
-template <class Trait, class T> Dyn<Trait> dyn_shared(std::shared_ptr<T> object)
-{
-    using Object = typename Trait::template Of<T>;
-    return Dyn<Trait>(std::make_shared<Object>(std::move(object)));
-}
+/// Makes a trait object of a value that no method of the trait changes.
 template <class Trait, class T> Dyn<Trait> dyn(T value)
 {
-    return dyn_shared<Trait>(std::make_shared<T>(std::move(value)));
+    using Object = typename Trait::template Of<T>;
+    return Dyn<Trait>(std::make_shared<Object>(std::make_shared<T>(std::move(value))));
 }
 
 } // namespace janus

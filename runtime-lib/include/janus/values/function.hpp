@@ -43,6 +43,8 @@ public:
         return closure_->call(std::forward<Arguments>(arguments)...);
     }
     String to_text() const { return String("fn"); }
+    /// Returns whether one of the two functions is a copy of the other.
+    bool is_same(Function const& other) const { return closure_ == other.closure_; }
 
 private:
     struct Callable : detail::RefCounted {

@@ -18,7 +18,7 @@ public:
     Panic(std::string_view code, std::string_view text,
           std::source_location where = std::source_location::current());
 
-    // P001 … P006, or empty for `panic("text")`.
+    // P001 … P007, or empty for `panic("text")`.
     std::string const& code() const { return code_; }
     std::string const& text() const { return text_; }
     std::source_location where() const { return where_; }
@@ -57,6 +57,8 @@ namespace detail {
 [[noreturn, gnu::cold]] void panic_less_than_one(char const* method, long long value,
                                                  std::source_location where);
 [[noreturn, gnu::cold]] void panic_length_changed(char const* method, std::source_location where);
+[[noreturn, gnu::cold]] void panic_stale_view(std::source_location where);
+[[noreturn, gnu::cold]] void panic_conflicting_writes(std::source_location where);
 
 } // namespace detail
 

@@ -1,8 +1,9 @@
 #pragma once
 // detail::SharedArray<T>: the storage of List. Copies share the elements behind an atomic count;
 // `own` makes them this array's alone before a change. Views (detail::ArrayView, what a slice
-// holds) see the elements of one array and what it writes into them, until it moves away. Reading
-// is a plain pointer access. An exception thrown by a copied element leaves the array as it was.
+// holds) keep the storage of one array alive, and see what the array writes into it. If the array
+// moves to other storage, the views keep the old elements and learn why it moved. Reading is a
+// plain pointer access. An exception thrown by a copied element leaves the array as it was.
 // One thread may change a value; copies may live in others.
 
 #include <atomic>
@@ -31,6 +32,31 @@ using Length = unsigned long long;
     return static_cast<std::int64_t>(length);
 }
 
+/// A request to be notified when an array leaves viewed storage. An entry of `Viewing::watches`.
+struct StorageWatch {
+    void (*notify)(void* watcher) noexcept = nullptr;
+    void* watcher = nullptr;
+    StorageWatch* next = nullptr;
+};
+
+/// What the views of one block of storage know about the array that they were taken of.
+struct Viewing {
+    enum class Fate : std::uint8_t {
+        attached,   // The array uses this storage.
+        grown,      // The array outgrew it; the same elements are at the start of `successor`.
+        rearranged, // The array moved on to insert, remove or reorder elements.
+        released,   // The array was cleared, assigned to or destroyed.
+    };
+
+    Fate fate = Fate::attached;
+    std::size_t left = 0;      // number of elements that outlive the array for the sake of views
+    void* successor = nullptr; // counted as a view of that storage
+    StorageWatch* watches = nullptr;
+
+    /// Records that the array leaves `size` elements behind, and notifies the watches.
+    void leave(std::size_t size) noexcept;
+};
+
 struct ArrayHeader {
     // Set in `count` while there is a journal. The array then looks shared, so each change takes
     // the slow way, and other arrays pay nothing for journals.
@@ -38,7 +64,7 @@ struct ArrayHeader {
 
     std::atomic<std::size_t> count{1}; // arrays and views
     std::atomic<std::size_t> views{0};
-    std::size_t left = 0; // elements that outlive their array for the sake of views
+    Viewing* viewing = nullptr; // owned; allocated for the first view
     Journal journal;
 
     // True for the last one.
@@ -52,6 +78,8 @@ struct ArrayHeader {
     // To an array that is not.
     void give_journal(Journal given) noexcept;
 };
+
+template <class T> class ArrayView;
 
 template <class T> class SharedArray {
 public:
@@ -86,7 +114,7 @@ public:
             return;
         }
         if (header()->views.load(std::memory_order_relaxed) != 0) [[unlikely]] {
-            header()->left = size_;
+            header()->viewing->leave(size_);
         }
         if (header()->release()) {
             std::destroy_n(data_, size_);
@@ -189,18 +217,19 @@ private:
                       : room > capacity_ || header()->count.load(std::memory_order_acquire) != 1;
     }
     // Gives the journal that the elements had.
-    Journal make_own(std::size_t room)
+    Journal make_own(std::size_t room, bool appends = false)
     {
         Journal journal =
             data_ && header()->journal.is_open() ? header()->take_journal() : Journal();
-        if (must_move(room)) {
-            move_to(room <= capacity_ ? (room < size_ ? size_ : room) : grown(room));
+        // Appending does not disturb the elements that views see.
+        if (must_move(room) && !(appends && room <= capacity_ && only_viewed())) {
+            move_to(room <= capacity_ ? (room < size_ ? size_ : room) : grown(room), appends);
         }
         return journal;
     }
     void own_and_note(std::size_t at, std::size_t room)
     {
-        if (Journal journal = make_own(room); journal.is_open()) {
+        if (Journal journal = make_own(room, at == size_); journal.is_open()) {
             journal.note(at);
             header()->give_journal(std::move(journal));
         }
@@ -226,6 +255,7 @@ private:
     static void deallocate(T* data) noexcept
     {
         auto* const header = reinterpret_cast<Header*>(reinterpret_cast<char*>(data) - offset);
+        delete header->viewing;
         header->~Header();
         is_over_aligned ? ::operator delete (header, std::align_val_t{alignment})
                         : ::operator delete(header);
@@ -241,7 +271,7 @@ private:
         }
         data_ = made;
     }
-    void move_to(std::size_t capacity)
+    void move_to(std::size_t capacity, bool appends)
     {
         SharedArray made;
         made.data_ = allocate(capacity);
@@ -252,6 +282,11 @@ private:
             std::uninitialized_copy_n(data_, size_, made.data_);
         }
         made.size_ = size_;
+        if (data_ && header()->views.load(std::memory_order_relaxed) != 0) [[unlikely]] {
+            Viewing& viewing = *header()->viewing;
+            viewing.successor = appends ? ArrayView<T>(made).release() : nullptr;
+            viewing.fate = appends ? Viewing::Fate::grown : Viewing::Fate::rearranged;
+        }
         swap(made);
     }
 
@@ -265,7 +300,13 @@ template <class T> class ArrayView {
 public:
     ArrayView() noexcept = default;
     // Of an array that nobody else has.
-    explicit ArrayView(SharedArray<T> const& array) noexcept : data_(array.data_) { enter(); }
+    explicit ArrayView(SharedArray<T> const& array) : data_(array.data_)
+    {
+        if (data_ && !header()->viewing) {
+            header()->viewing = new Viewing;
+        }
+        enter();
+    }
     ArrayView(ArrayView const& other) noexcept : data_(other.data_) { enter(); }
     ArrayView(ArrayView&& other) noexcept : data_(std::exchange(other.data_, nullptr)) {}
     ArrayView& operator=(ArrayView other) noexcept
@@ -280,20 +321,58 @@ public:
         }
         header()->views.fetch_sub(1, std::memory_order_relaxed);
         if (header()->release()) {
-            std::destroy_n(data_, header()->left);
+            void* const successor = viewing().successor;
+            std::destroy_n(data_, viewing().left);
             SharedArray<T>::deallocate(data_);
+            end(successor);
         }
     }
 
+    /// Gives up the view without ending it. The caller passes the result to `end` later.
+    void* release() noexcept { return std::exchange(data_, nullptr); }
+    /// Ends a view that was given up with `release`. Does nothing for null.
+    static void end(void* released) noexcept
+    {
+        ArrayView view;
+        view.data_ = static_cast<T*>(released);
+    }
+
     T* data() const noexcept { return data_; }
+    /// The view must not be empty.
+    Viewing& viewing() const noexcept { return *header()->viewing; }
+    /// Returns a view of the storage `current()`.
+    ArrayView followed() const noexcept
+    {
+        ArrayView made;
+        made.data_ = current();
+        made.enter();
+        return made;
+    }
+    /// Returns the storage that holds the viewed elements now, following the array as it grows.
+    T* current() const noexcept
+    {
+        T* data = data_;
+        while (data && header_of(data)->viewing->successor)
+            [[unlikely]]
+            {
+                data = static_cast<T*>(header_of(data)->viewing->successor);
+            }
+        return data;
+    }
+    /// Returns whether the array has moved on from the storage `current` to rearrange its elements.
+    static bool is_stale(T* current) noexcept
+    {
+        return current && header_of(current)->viewing->fate == Viewing::Fate::rearranged;
+    }
 
 private:
     using Header = typename SharedArray<T>::Header;
 
-    Header* header() const noexcept
+    static Header* header_of(T* data) noexcept
     {
-        return reinterpret_cast<Header*>(reinterpret_cast<char*>(data_) - SharedArray<T>::offset);
+        return reinterpret_cast<Header*>(reinterpret_cast<char*>(data) - SharedArray<T>::offset);
     }
+    Header* header() const noexcept { return header_of(data_); }
     void enter() noexcept
     {
         if (data_) {

@@ -2,7 +2,9 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/calls/argument_names.hpp"
+#include "semantics/program/places.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -96,6 +98,17 @@ bool keeps_its_value(Expr const& expression)
     }
 }
 
+/// Returns whether the argument lends a `var` as a trait object, or an array `var` as a slice. The
+/// value of such an argument would be a copy.
+bool lends_variable(Expr const& argument)
+{
+    Expr const* const viewed = argument.kind == ExprKind::convert ? viewed_by(argument) : nullptr;
+    if (!viewed || !(as<Convert>(argument).shares || viewed->type->kind == TypeKind::array))
+        return false;
+    Local const* const local = changed_local(*viewed);
+    return local ? local->mutable_ : variable_of(*viewed).kind == ExprKind::global;
+}
+
 } // namespace
 
 std::vector<Let*> FunctionCalls::evaluate_arguments(Expr& call)
@@ -112,12 +125,21 @@ std::vector<Let*> FunctionCalls::evaluate_arguments(Expr& call)
         argument = local_ref(let->local, argument->span);
         evaluated.push_back(let);
     };
-    // A borrowed argument is a place, not a value.
+    // A place that the call changes stays a place, and only its indices are evaluated.
+    auto const prepare = [&](Expr*& argument, bool is_changed) {
+        if (!is_changed && !(argument && lends_variable(*argument)))
+            return evaluate(argument);
+        std::vector<Index*> indices;
+        for (Expr const* part = argument; part; part = around(*part))
+            if (part->kind == ExprKind::index)
+                indices.push_back(&as<Index>(const_cast<Expr&>(*part)));
+        std::for_each(indices.rbegin(), indices.rend(), [&](Index* one) { evaluate(one->index); });
+    };
     if (call.kind == ExprKind::call) {
         auto const& made = as<Call>(call);
         for (std::size_t at = 0; at < made.arguments.size(); ++at)
-            if (!(at == 0 && made.function->mutates_self) && !borrows(*made.function, at))
-                evaluate(made.arguments[at]);
+            prepare(made.arguments[at],
+                    (at == 0 && made.function->mutates_self) || borrows(*made.function, at));
     } else if (call.kind == ExprKind::intrinsic) {
         for (Expr*& argument : as<IntrinsicCall>(call).arguments)
             if (argument && argument->kind == ExprKind::construct_case)
@@ -130,8 +152,7 @@ std::vector<Let*> FunctionCalls::evaluate_arguments(Expr& call)
         TypeRef const callee = resolve(made.callee->type);
         evaluate(made.callee);
         for (std::size_t at = 0; at < made.arguments.size(); ++at)
-            if (!borrows(callee, at))
-                evaluate(made.arguments[at]);
+            prepare(made.arguments[at], borrows(callee, at));
     }
     return evaluated;
 }

@@ -40,7 +40,7 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
     if (parameter.reference)
         return parts_.places.reference_argument(written, type, parameter.name);
     if (parameter.type->kind == TypeKind::dyn && function.kind != FunctionKind::builtin)
-        return parts_.coercions.dynamic_argument(written, type);
+        return as_argument(check_as(written, type));
     if (parameter.type->kind == TypeKind::function && !parameter.type->flag)
         return function_argument(function, written, type);
     bool const time = parameter.name == "timeout" || parameter.name == "milliseconds";
@@ -110,7 +110,7 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
         bool const of_type = function.owner && function.owner->kind != TypeKind::parameter &&
                              function.kind != FunctionKind::builtin;
         if (of_type || !function.owner)
-            values[0] = coerce(arguments.receiver, actual(function.parameters[0]->type));
+            values[0] = as_argument(coerce(values[0], actual(function.parameters[0]->type)));
         if (function.parameters[0]->reference && !is_error(values[0]))
             parts_.places.check_assignable(values[0], values[0]->span);
     }

@@ -131,11 +131,29 @@ Expr* Errors::inside_option(ast::Expr const& base, Span span,
         return operand;
     if (type->kind != TypeKind::option)
         return fail(Diagnostic{Code::S0005, span, "`?.` needs an option, found " + show(type)});
-    auto* made = node<OptionChain>(ExprKind::option_chain, span, nullptr);
-    made->operand = operand;
-    made->local = environment_.make_local("", span, type->arguments[0]);
-    body_.locals.push_back(made->local);
-    made->body = rest(local_ref(made->local, base.span));
+    return chain(operand, base.span, span, rest);
+}
+
+Expr* Errors::chain(Expr* option, Span base, Span span, std::function<Expr*(Expr*)> const& rest)
+{
+    OptionChain* made =
+        option->kind == ExprKind::option_chain ? &as<OptionChain>(*option) : nullptr;
+    if (made && (made->body->kind == ExprKind::option_chain || path_of(*made->body))) {
+        // `a?.b?.push(x)` is `a?.(b?.push(x))`, so that it changes `b` and not a copy.
+        bool const is_option = resolve(made->body->type)->kind == TypeKind::option;
+        made->body = is_option ? chain(made->body, base, span, rest) : rest(made->body);
+        made->span = span;
+    } else {
+        TypeRef const content = resolve(option->type)->arguments[0];
+        made = node<OptionChain>(ExprKind::option_chain, span, nullptr);
+        made->operand = option;
+        made->local = environment_.make_local("", span, content);
+        body_.locals.push_back(made->local);
+        if (path_of(*option))
+            made->local->stands_for = call_builtin(
+                builtin_method(*environment_.builtins.option, "unwrap"), {option}, content, base);
+        made->body = rest(local_ref(made->local, base));
+    }
     TypeRef const inner = resolve(made->body->type);
     made->type = inner->kind == TypeKind::option ? inner : environment_.option(inner);
     return inner->kind == TypeKind::error ? made->body : made;

@@ -136,7 +136,7 @@ Expr* Coercions::try_coerce(Expr* expression, TypeRef expected)
         return inner ? convert(Conversion::ok, inner, to) : nullptr;
     }
     if (to->kind == TypeKind::dyn && !inference_.is_variable(from, VariableKind::any))
-        return dynamic(expression, to, false);
+        return dynamic(expression, to);
     if (slices(from, to))
         return inference_.unify(from->arguments[0], to->arguments[0])
                    ? convert(to->kind == TypeKind::slice ? Conversion::to_slice

@@ -31,14 +31,18 @@ public:
     /// The one type all branches can become. Null if there is no branch with a value.
     TypeRef common_type(std::vector<Expr*> const& branches);
     Expr* mismatch(Expr* expression, TypeRef expected);
-    /// `shares`: the object is the variable itself (`&x`), not a copy of its value.
-    Expr* dynamic(Expr* value, TypeRef type, bool shares);
-    /// A variable given to a `&dyn` parameter is borrowed: what the call changes, it changes there.
-    Expr* dynamic_argument(ast::Expr const* written, TypeRef type);
+    /// Converts the value to the trait object `type`, or reports that it lacks the trait.
+    Expr* dynamic(Expr* value, TypeRef type);
+    /// Checks `&x` or `&mut x` where the trait object `type` is wanted.
+    Expr* dynamic_reference(ast::Unary const& expression, TypeRef type);
 
 private:
     Expr* coerce_handle(Expr* expression, TypeRef from, TypeRef to);
     Expr* with_result(Expr* function, TypeRef result);
 };
+
+/// Returns the value. If it is a trait object made of a place, marks it as standing for that place,
+/// as the argument of a `&dyn` parameter does.
+Expr* as_argument(Expr* value);
 
 } // namespace janus::semantics

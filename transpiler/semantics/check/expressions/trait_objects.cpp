@@ -5,7 +5,7 @@
 
 namespace janus::semantics {
 
-Expr* Coercions::dynamic(Expr* value, TypeRef type, bool shares)
+Expr* Coercions::dynamic(Expr* value, TypeRef type)
 {
     TypeRef from = resolve(value->type);
     bool const same_trait = from->kind == TypeKind::dyn && from->trait == type->trait;
@@ -28,22 +28,20 @@ Expr* Coercions::dynamic(Expr* value, TypeRef type, bool shares)
                         .suggest("write `impl " + trait + " for " + to_string(from) + " { … }`")
                         .at(type->trait->span, "declared here"));
     }
-    auto* made = static_cast<Convert*>(convert(Conversion::dynamic, value, type));
-    Local* local = value->kind == ExprKind::local ? as<LocalRef>(*value).local : nullptr;
-    made->shares = shares && local && local->mutable_ && local->kind == LocalKind::variable &&
-                   !local->reference;
-    if (made->shares)
-        local->assigned = true;
-    return made;
+    return convert(Conversion::dynamic, value, type);
 }
 
-Expr* Coercions::dynamic_argument(ast::Expr const* written, TypeRef type)
+Expr* Coercions::dynamic_reference(ast::Unary const& expression, TypeRef type)
 {
-    auto const* name = ast::get_if<ast::NameExpr>(written);
-    Local* local = name ? find_local(name->name.text) : nullptr;
-    if (!local || resolve(local->type)->kind == TypeKind::dyn)
-        return check_as(written, type);
-    return dynamic(local_ref(local, written->span), type, true);
+    Expr* const object = dynamic(check(expression.operand), type);
+    return expression.op == ast::UnaryOp::reference_mut ? as_argument(object) : object;
+}
+
+Expr* as_argument(Expr* value)
+{
+    if (value->kind == ExprKind::convert && as<Convert>(*value).conversion == Conversion::dynamic)
+        as<Convert>(*value).shares = path_of(*as<Convert>(*value).operand).has_value();
+    return value;
 }
 
 } // namespace janus::semantics

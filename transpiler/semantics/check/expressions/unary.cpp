@@ -27,7 +27,7 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
     if (expression.op == ast::UnaryOp::reference || expression.op == ast::UnaryOp::reference_mut) {
         TypeRef const wanted = expected ? resolve(expected) : nullptr;
         if (wanted && wanted->kind == TypeKind::dyn)
-            return parts_.coercions.dynamic(check(expression.operand), wanted, true);
+            return parts_.coercions.dynamic_reference(expression, wanted);
         if (expression.op == ast::UnaryOp::reference)
             return check(expression.operand, expected);
         check(expression.operand);

@@ -2,6 +2,7 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/receivers.hpp"
+#include "semantics/program/places.hpp"
 
 #include <algorithm>
 
@@ -10,8 +11,12 @@ namespace janus::semantics {
 Local* Places::root_local(Expr* place, bool& through_list) const
 {
     switch (place->kind) {
-    case ExprKind::local:
-        return as<LocalRef>(*place).local;
+    case ExprKind::local: {
+        Local* const local = as<LocalRef>(*place).local;
+        if (!local->stands_for || local->reference)
+            return local;
+        return root_local(local->stands_for, through_list);
+    }
     case ExprKind::field:
         return root_local(as<FieldAccess>(*place).base, through_list);
     case ExprKind::tuple_element:
@@ -35,15 +40,12 @@ void Places::require_place(Expr* receiver, ast::Name method, Span span)
         changes_local(environment_, *local, changed_self(*local), method.text, receiver->span);
         return;
     }
-    Expr* base = receiver;
-    while (base->kind == ExprKind::field || base->kind == ExprKind::index)
-        base = base->kind == ExprKind::field ? as<FieldAccess>(*base).base : as<Index>(*base).base;
+    Expr const* const base = &variable_of(*receiver);
     if (base->kind == ExprKind::global && !as<GlobalRef>(*base).global->mutable_) {
         report(Diagnostic{Code::S0004, receiver->span,
                           "`" + std::string(method.text) + "` changes a module-level `let`"}
                    .suggest("declare it with `var`"));
-    } else if (base->kind != ExprKind::global && base->kind != ExprKind::call &&
-               base->kind != ExprKind::option_chain) {
+    } else if (base->kind != ExprKind::global && base->kind != ExprKind::call) {
         report(Diagnostic{Code::S0004, span,
                           "`" + std::string(method.text) + "` would change a value nobody keeps"}
                    .suggest("put the value into a `var` first"));
@@ -57,7 +59,11 @@ void Places::require_place(Expr* receiver, ast::Name method, Span span)
 /// The method being checked, if the local is its `self`.
 Function* Places::changed_self(Local const& local) const
 {
-    return local.self && !body_.frames.empty() ? body_.frames.back()->function : nullptr;
+    for (Frame const* frame : body_.frames)
+        if (local.self && frame->function &&
+            std::ranges::count(frame->function->parameters, &local))
+            return frame->function;
+    return nullptr;
 }
 
 void Places::note_receiver(Function const& method, Expr* receiver)
@@ -78,8 +84,8 @@ bool Places::check_assignable(Expr* target, Span span)
     bool through_list = false;
     if (Local* local = root_local(target, through_list)) {
         local->assigned = true;
-        if (local->self && body_.frames.size() && body_.frames.back()->function)
-            body_.frames.back()->function->mutates_self = true;
+        if (Function* const method = changed_self(*local))
+            method->mutates_self = true;
         if (local->mutable_ || through_list)
             return true;
         std::string const name{local->name};
@@ -97,9 +103,7 @@ bool Places::check_assignable(Expr* target, Span span)
                              ? "put the value into a `var` of its own"
                              : "declare it with `var`"));
     }
-    Expr* base = target;
-    while (base->kind == ExprKind::field || base->kind == ExprKind::index)
-        base = base->kind == ExprKind::field ? as<FieldAccess>(*base).base : as<Index>(*base).base;
+    Expr const* const base = &variable_of(*target);
     if (base->kind == ExprKind::global) {
         Global const& global = *as<GlobalRef>(*base).global;
         // The `let` of a script is like that of a function; any other is shared by all threads.

@@ -84,7 +84,7 @@ Expr* Places::value_argument(ast::Expr const* written, TypeRef type)
     TypeRef const wanted = resolve(type);
     return wanted->kind == TypeKind::reference
                ? reference_argument(written, wanted->arguments[0], {})
-               : check_as(written, type);
+               : as_argument(check_as(written, type));
 }
 
 Stmt* Places::let_reference(ast::Let const& syntax)
@@ -105,6 +105,7 @@ Stmt* Places::let_reference(ast::Let const& syntax)
                                .suggest("lend it to a function, or copy it and write it back"));
     made->local = declare(path->path[0].text, path->path[0].span, made->value->type, true);
     made->local->reference = true;
+    made->local->stands_for = made->value;
     if (made->value->kind == ExprKind::local)
         body_.null_tests.share(as<LocalRef>(*made->value).local);
     return made;

@@ -1,0 +1,89 @@
+// Arguments that a call may change and that a plain C++ reference cannot carry. Each gets a loan,
+// which begins after all operands have been evaluated and ends right after the call.
+#include "lowering/bodies/body.hpp"
+
+#include "semantics/analyse/overlap.hpp"
+#include "semantics/environment/dynamic_methods.hpp"
+#include "semantics/program/places.hpp"
+
+namespace janus::lowering {
+
+using namespace semantics;
+
+bool Body::needs_loan(Expr const& call, Expr const& argument) const
+{
+    Expr const* const place =
+        semantics::arguments_of(call).empty() ? nullptr : lent_place(call, argument);
+    if (!place)
+        return false;
+    // A copy of an object serves as long as nothing changes the object.
+    if (place != &argument && argument.type->kind == TypeKind::dyn)
+        return argument.type->trait->changes_objects ||
+               semantics::may_change(module_.program, accesses_during(call), *place);
+    if (place != &argument && (place->type->kind == TypeKind::array || can_move(*place)))
+        return true;
+    return lending_of(module_.program, call, argument) != Lending::direct;
+}
+
+/// Declares the loan and returns its name.
+std::string Body::open_loan(std::string type, std::string_view hint, std::vector<cpp::Expr> parts)
+{
+    std::string const name = names_.make_in_front(hint);
+    add(declaration(type, name, cpp::construct(type, std::move(parts))));
+    open_loans_.push_back(name);
+    return name;
+}
+
+cpp::Expr Body::lend(Expr const& call, Expr& argument)
+{
+    auto const content_of = [](std::string loan) { return cpp::prefix("*", cpp::name(loan)); };
+    Expr& lent = const_cast<Expr&>(*lent_place(call, argument));
+    Lending const lending = lending_of(module_.program, call, argument);
+    cpp::Expr target =
+        lending == Lending::direct
+            ? place(lent)
+            : content_of(open_loan(lending == Lending::pinned ? "janus::Loan" : "janus::CopiedLoan",
+                                   "loan", {route(lent)}));
+    if (&lent == &argument)
+        return target;
+    if (argument.type->kind == TypeKind::dyn) {
+        std::vector parts{std::move(target)};
+        if (has_waiting_methods(argument.type))
+            parts.push_back(cpp::name("true"));
+        return content_of(open_loan("janus::LentObject<" + trait_of(argument.type) + ", " +
+                                        module_.spell(lent.type) + ">",
+                                    "object", std::move(parts)));
+    }
+    // The argument is a slice of the place, which is made as usual once the place is lent.
+    Expr const* replaced = &lent;
+    if (lent.type->kind == TypeKind::array) {
+        target = content_of(open_loan("janus::Borrowed", "elements", {std::move(target)}));
+        for (replaced = &argument; viewed_by(*replaced) != &lent;)
+            replaced = viewed_by(*replaced);
+    }
+    evaluated_[replaced] = std::move(target);
+    cpp::Expr slice = value(argument);
+    evaluated_.erase(replaced);
+    return slice;
+}
+
+cpp::Expr Body::end_loans(Expr const& call, cpp::Expr called)
+{
+    std::vector<std::string> const loans = std::exchange(open_loans_, {});
+    if (loans.empty())
+        return called;
+    // A call that waits has been made already, and `called` names its result.
+    if (called.kind != cpp::ExprKind::name && is_void(call.type)) {
+        add(cpp::expression(std::exchange(called, cpp::name(""))));
+    } else if (called.kind != cpp::ExprKind::name) {
+        std::string const result = names_.make("result");
+        temporaries_.insert(result);
+        add(cpp::declare("[[maybe_unused]] " + module_.spell(call.type), result,
+                         std::exchange(called, cpp::name(result))));
+    }
+    for (auto loan = loans.rbegin(); loan != loans.rend(); ++loan)
+        add(cpp::expression(cpp::method(cpp::name(*loan), "end", {})));
+    return called;
+}
+
+} // namespace janus::lowering

@@ -1,0 +1,195 @@
+// The operands of one operation. This is where C++ is kept from holding a reference that other code
+// can invalidate (decision 102): operands are evaluated from left to right, places are looked up
+// last, and what the operation itself may change is passed as a copy or as a loan.
+#include "lowering/bodies/body.hpp"
+
+#include "semantics/analyse/overlap.hpp"
+#include "semantics/analyse/waits.hpp"
+#include "semantics/program/places.hpp"
+
+#include <algorithm>
+
+namespace janus::lowering {
+
+using namespace semantics;
+
+namespace {
+
+/// Returns whether the operation gets a copy of this operand anyway.
+bool is_passed_by_value(Expr const& operation, Expr const& operand)
+{
+    if (operation.kind == ExprKind::call_value) {
+        Expr const* const callee = as<CallValue>(operation).callee;
+        // Only a nested function that calls itself bypasses `janus::Function`.
+        return &operand != callee && !named_function(*callee);
+    }
+    if (operation.kind != ExprKind::call)
+        return false;
+    auto const& call = as<Call>(operation);
+    Function const& callee = *call.function;
+    bool const is_receiver = callee.owner && !callee.is_static && &operand == call.arguments[0];
+    return !is_receiver && (callee.suspends || callee.kind == FunctionKind::actor_method);
+}
+
+/// Returns whether the operand is the `self` of a method that can refer to it throughout. A method
+/// expects its `self` to change under other names, so only the storage has to last.
+bool is_lasting_receiver(Expr const& operation, Expr const& operand)
+{
+    if (operation.kind != ExprKind::call)
+        return false;
+    auto const& call = as<Call>(operation);
+    // A trait object is freed when its handle is replaced, and a type parameter may stand for one.
+    bool const may_be_handle =
+        operand.type->kind == TypeKind::dyn || (operand.type->kind == TypeKind::parameter &&
+                                                written_locals(call.function->accesses).empty());
+    return call.function->kind == FunctionKind::method && !call.function->is_static &&
+           &operand == call.arguments[0] && is_stored(operand) && !can_move(operand) &&
+           !may_be_handle;
+}
+
+} // namespace
+
+bool Body::is_temporary(cpp::Expr const& text) const
+{
+    return text.kind == cpp::ExprKind::name && temporaries_.contains(text.text);
+}
+
+bool Body::is_changed_by(Accesses const& code, Expr const& value) const
+{
+    return semantics::may_change(module_.program, code, value) ||
+           may_change_elements(module_.program, code, value);
+}
+
+cpp::Expr Body::snapshot(Expr const& value, cpp::Expr text) const
+{
+    if (value.type->kind != TypeKind::slice)
+        return text;
+    return cpp::call(module_.spell(value.type), {cpp::method(std::move(text), "list", {})});
+}
+
+Body::Lowered Body::lower_operand(Operand const& operand, Effect later, Expr const* operation)
+{
+    Expr& expression = *operand.expression;
+    if (is_void(expression.type) && !operand.borrows)
+        return {value(expression, use_give), Effect::none}; // `void` is a value like others here
+    if (operation && needs_loan(*operation, expression)) {
+        save_indices(expression);
+        return {{}, Effect::panics, true, true, true};
+    }
+    bool const is_place =
+        operand.borrows ? path_of(expression).has_value() : operand.place && is_stored(expression);
+    if (is_place)
+        return {place(expression, later, operand.borrows ? Intent::change : Intent::read),
+                std::min(effect_of(expression), Effect::panics), true, can_move(expression)};
+    cpp::Expr text = value(expression, operand.use);
+    Effect const effect = is_temporary(text) ? Effect::none : effect_of(expression);
+    return {std::move(text), effect};
+}
+
+/// Evaluates the operand into a local.
+void Body::keep(Operand const& operand, Lowered& lowered)
+{
+    TypeRef const type = operand.expression->type;
+    // Later operands may have been spelled already.
+    cpp::Expr const held =
+        cpp::name(held_as(names_.make_in_front("value"), type, std::move(lowered.text)));
+    lowered = {operand.use.taken && !is_small(type) ? cpp::move(held) : held};
+}
+
+/// Returns whether an operand that is not a place has to be evaluated before the operation.
+bool Body::must_keep(std::vector<Operand> const& wanted, std::vector<Lowered> const& lowered,
+                     std::size_t at, Order order) const
+{
+    Expr& expression = *wanted[at].expression;
+    Effect const effect = lowered[at].effect;
+    bool const has_moving_place = std::ranges::any_of(lowered, &Lowered::can_move);
+    if (has_moving_place && effect == Effect::any)
+        return true;
+    bool const is_ordered = order == Order::left_to_right && !has_moving_place;
+    for (std::size_t other = 0; other < lowered.size(); ++other) {
+        // Even from left to right, C++ holds a reference to an operand that it does not copy.
+        if (other > at && order_matters(effect, lowered[other].effect) &&
+            (!is_ordered ||
+             (!wanted[at].use.taken && may_change(*wanted[other].expression, expression))))
+            return true;
+        // A copy of a collection must be made before one of its elements is looked up for writing.
+        Expr const* const changed = wanted[other].expression;
+        bool const is_changed =
+            lowered[other].can_move && (wanted[other].borrows || lowered[other].is_lent);
+        if (!is_changed || is_small(expression.type) || is_void(expression.type) ||
+            is_temporary(lowered[at].text))
+            continue;
+        Expr const* place = changed;
+        while (viewed_by(*place))
+            place = viewed_by(*place);
+        if (disturbance(module_.program, accesses_of(expression), *path_of(*place)).shares)
+            return true;
+    }
+    return false;
+}
+
+/// Returns for each operand whether the operation may change it while reading it by reference.
+std::vector<bool> Body::needed_snapshots(std::vector<Operand> const& wanted,
+                                         std::vector<Lowered> const& lowered,
+                                         Expr const* operation) const
+{
+    std::vector<bool> needed(wanted.size(), false);
+    for (std::size_t at = 0; operation && at < wanted.size(); ++at) {
+        Expr const& operand = *wanted[at].expression;
+        if (wanted[at].borrows || lowered[at].is_lent || is_small(operand.type) ||
+            is_void(operand.type) || is_temporary(lowered[at].text) ||
+            is_passed_by_value(*operation, operand) || is_lasting_receiver(*operation, operand))
+            continue;
+        needed[at] =
+            semantics::may_change(module_.program, accesses_during(*operation, &operand), operand);
+    }
+    return needed;
+}
+
+std::vector<cpp::Expr> Body::operands(std::vector<Operand> const& wanted, Order order,
+                                      Expr const* operation)
+{
+    std::vector<Lowered> lowered;
+    for (std::size_t at = 0; at < wanted.size(); ++at) {
+        Effect later = Effect::none;
+        if (wanted[at].place || wanted[at].borrows)
+            for (std::size_t next = at + 1; next < wanted.size(); ++next)
+                later = std::max(later, effect_of(*wanted[next].expression));
+        Lowered one;
+        Stmts before = apart([&] { one = lower_operand(wanted[at], later, operation); });
+        for (std::size_t earlier = 0; earlier < at && !before.empty(); ++earlier)
+            if (!lowered[earlier].is_place && lowered[earlier].effect != Effect::none)
+                keep(wanted[earlier], lowered[earlier]);
+        for (cpp::Stmt& statement : before)
+            add(std::move(statement));
+        lowered.push_back(std::move(one));
+    }
+    std::vector<bool> needs_snapshot = needed_snapshots(wanted, lowered, operation);
+    // A snapshot of a place is taken after the other operands, like the lookup of an element.
+    bool names_snapshots = operation && waits(*operation);
+    for (std::size_t at = 0; at < wanted.size(); ++at) {
+        names_snapshots =
+            names_snapshots || lowered[at].is_lent || (wanted[at].borrows && lowered[at].can_move);
+        lowered[at].can_move = lowered[at].can_move || (lowered[at].is_place && needs_snapshot[at]);
+    }
+    for (std::size_t at = 0; at < wanted.size(); ++at) {
+        if (!lowered[at].is_place && must_keep(wanted, lowered, at, order)) {
+            keep(wanted[at], lowered[at]);
+            needs_snapshot[at] = false;
+        }
+    }
+    for (std::size_t at = 0; at < wanted.size(); ++at) {
+        if (needs_snapshot[at] && names_snapshots)
+            keep(wanted[at], lowered[at]);
+        else if (needs_snapshot[at])
+            lowered[at].text = cpp::call(module_.spell(wanted[at].expression->type),
+                                         {std::move(lowered[at].text)});
+    }
+    std::vector<cpp::Expr> texts;
+    for (std::size_t at = 0; at < wanted.size(); ++at)
+        texts.push_back(lowered[at].is_lent ? lend(*operation, *wanted[at].expression)
+                                            : std::move(lowered[at].text));
+    return texts;
+}
+
+} // namespace janus::lowering

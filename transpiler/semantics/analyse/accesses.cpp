@@ -1,0 +1,415 @@
+#include "semantics/analyse/accesses.hpp"
+
+#include "semantics/analyse/waits.hpp"
+#include "semantics/environment/zero_value.hpp"
+#include "semantics/program/containment.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/walk.hpp"
+
+#include <algorithm>
+#include <span>
+#include <unordered_set>
+#include <utility>
+
+namespace janus::semantics {
+
+namespace {
+
+using Steps = std::span<PathStep const>;
+
+bool is_library_type(TypeRef type, std::string_view name)
+{
+    return type->kind == TypeKind::structure && type->structure->builtin &&
+           type->structure->name == name;
+}
+
+/// Returns whether the library may run functions that a value of this type was given earlier.
+bool holds_callbacks(TypeRef type)
+{
+    return is_library_type(type, "Iter") || is_library_type(type, "CancelToken") ||
+           is_library_type(type, "Context") ||
+           std::ranges::any_of(type->arguments, holds_callbacks);
+}
+
+/// Returns whether the program may say how values of this type are compared, hashed or printed.
+bool may_have_impls(TypeRef type)
+{
+    bool const is_declared = (type->kind == TypeKind::structure && !type->structure->builtin) ||
+                             type->kind == TypeKind::variants || type->kind == TypeKind::unique ||
+                             type->kind == TypeKind::parameter;
+    return is_declared || std::ranges::any_of(type->arguments, may_have_impls);
+}
+
+bool is_printing(Expr const& node)
+{
+    if (node.kind != ExprKind::intrinsic)
+        return node.kind == ExprKind::interpolation;
+    Intrinsic const which = as<IntrinsicCall>(node).intrinsic;
+    return (which >= Intrinsic::print && which <= Intrinsic::log) || which == Intrinsic::to_text;
+}
+
+/// Returns the function that a call runs, if it is known and written in Janus.
+Function const* known_callee(Expr const& call)
+{
+    Function const* const callee = call.kind == ExprKind::call
+                                       ? as<Call>(call).function
+                                       : named_function(*as<CallValue>(call).callee);
+    bool const is_library =
+        callee && (callee->kind == FunctionKind::builtin || callee->kind == FunctionKind::extern_);
+    return is_library ? nullptr : callee;
+}
+
+/// Records accesses, also under the other names that the same storage is known by.
+class Recorder {
+public:
+    void add(Path const& path, Access::Kind kind);
+    /// Adds an access to the part of an argument's value that `steps` lead to.
+    void add_through(Expr const& argument, Steps steps, Access::Kind kind);
+    void add_assignment(Assign const& assignment);
+    void add_operation(Expr const& operation, Expr const* except);
+    /// Adds what a call does through one of its arguments.
+    void add_argument(Expr const& call, Expr const& argument);
+
+    Accesses found;
+
+private:
+    void add_call(Expr const& call);
+    void add_library_call(Call const& call);
+    void add_callback(Expr const& function);
+};
+
+void Recorder::add(Path const& path, Access::Kind kind)
+{
+    found.places.insert({path, kind});
+    if (std::optional<Path> rest = path.behind_view())
+        found.places.insert({std::move(*rest), kind});
+    if (path.local && path.local->view_of && path.has(PathStep::Kind::view))
+        add_through(*path.local->view_of, path.steps, kind);
+}
+
+void Recorder::add_through(Expr const& argument, Steps steps, Access::Kind kind)
+{
+    bool const enters_view = !steps.empty() && steps.front().kind == PathStep::Kind::view;
+    Expr const* const viewed = enters_view ? viewed_by(argument) : nullptr;
+    if (viewed && (viewed->type->kind == TypeKind::slice || viewed->type->kind == TypeKind::dyn))
+        return add_through(*viewed, steps, kind);
+    std::optional<Path> path = path_of(viewed ? *viewed : argument);
+    if (!path && enters_view && !viewed)
+        path = Path{nullptr, nullptr, argument.type, {}};
+    if (!path)
+        return;
+    if (viewed && argument.type->kind == TypeKind::slice) {
+        bool const is_array = viewed->type->kind == TypeKind::array;
+        path->steps.push_back(
+            {is_array ? PathStep::Kind::fixed : PathStep::Kind::shared, steps.front().type});
+    }
+    path->steps.insert(path->steps.end(), steps.begin() + (viewed ? 1 : 0), steps.end());
+    add(*path, kind);
+}
+
+void Recorder::add_assignment(Assign const& assignment)
+{
+    Expr const* target = assignment.target;
+    // `map[key] = value` may add an entry, which moves the others.
+    if (!assignment.compound && target->kind == ExprKind::index &&
+        as<Index>(*target).base->type->arguments.size() == 2)
+        target = as<Index>(*target).base;
+    add_through(*target, {}, Access::Kind::write);
+}
+
+void Recorder::add_callback(Expr const& function)
+{
+    if (Function const* const known = named_function(function))
+        found.add(accesses_beyond_parameters(*known));
+    else
+        found.calls_values = true;
+}
+
+void Recorder::add_argument(Expr const& call, Expr const& argument)
+{
+    Function const* const callee = known_callee(call);
+    auto const arguments = arguments_of(call);
+    auto const at =
+        static_cast<std::size_t>(std::ranges::find(arguments, &argument) - arguments.begin());
+    if (callee && at < callee->parameters.size()) {
+        Local const* const parameter = callee->parameters[at];
+        for (auto const& [path, kind] : callee->accesses.places) {
+            if (path.local != parameter)
+                continue;
+            std::vector<PathStep> steps = path.steps;
+            if (parameter->self && argument.type->kind == TypeKind::dyn)
+                steps.insert(steps.begin(), {PathStep::Kind::view, path.type});
+            add_through(argument, steps, kind);
+        }
+    } else if (at == 0 && call.kind == ExprKind::call && as<Call>(call).function->mutates_self &&
+               argument.type->kind == TypeKind::slice) {
+        PathStep const element{PathStep::Kind::view, argument.type->arguments[0]};
+        add_through(argument, {&element, 1}, Access::Kind::write);
+    }
+    if (std::ranges::count(changed_arguments(call), &argument) == 0)
+        return;
+    // Looking an element up for writing may move it, even if the callee then leaves it alone.
+    if (auto const path = path_of(argument); path && (!callee || path->has(PathStep::Kind::shared)))
+        add(*path, Access::Kind::write);
+}
+
+void Recorder::add_library_call(Call const& call)
+{
+    Function const& callee = *call.function;
+    found.resets_actor = found.resets_actor || callee.cpp_name == "janus::grain_reload" ||
+                         callee.cpp_name == "janus::grain_erase";
+    // A commit affects the state as one during a wait does.
+    found.waits = found.waits || callee.cpp_name == "janus::grain_save";
+    for (std::size_t at = 0; at < call.arguments.size(); ++at) {
+        Expr const& argument = *call.arguments[at];
+        if (takes_callback(callee, at))
+            add_callback(argument);
+        found.calls_values = found.calls_values || holds_callbacks(argument.type);
+        found.calls_impls = found.calls_impls || may_have_impls(argument.type);
+    }
+}
+
+/// Adds what a call does apart from the accesses through its arguments.
+void Recorder::add_call(Expr const& call)
+{
+    Function const* const callee = known_callee(call);
+    if (!callee && call.kind == ExprKind::call)
+        return add_library_call(as<Call>(call));
+    if (callee)
+        found.add(accesses_beyond_parameters(*callee));
+    else
+        found.calls_values = true;
+    // These are among `Program::of_function_values`, but here diagnostics can rely on them.
+    for (Expr const* argument : arguments_of(call))
+        if ((!callee || callee->accesses.calls_values) && named_function(*argument))
+            add_callback(*argument);
+}
+
+void Recorder::add_operation(Expr const& operation, Expr const* except)
+{
+    found.waits = found.waits || waits(operation);
+    if (operation.kind == ExprKind::call || operation.kind == ExprKind::call_value) {
+        add_call(operation);
+        for (Expr const* argument : arguments_of(operation))
+            if (argument != except)
+                add_argument(operation, *argument);
+    } else if (operation.kind == ExprKind::binary) {
+        found.calls_impls = found.calls_impls || may_have_impls(as<Binary>(operation).left->type);
+    } else if (operation.kind == ExprKind::index) {
+        found.calls_impls = found.calls_impls || may_have_impls(as<Index>(operation).index->type);
+    } else if (operation.kind == ExprKind::intrinsic || operation.kind == ExprKind::map ||
+               operation.kind == ExprKind::interpolation) {
+        found.calls_impls = true;
+    }
+}
+
+class AccessCollector final : public Visitor {
+public:
+    using Visitor::visit;
+    void visit(Expr*& slot) override;
+    void visit(Stmt*& slot) override;
+    void bind(Local& local) override { bound.insert(&local); }
+
+    Recorder recorder;
+    std::unordered_set<Local const*> bound;
+
+private:
+    void read(Expr& value, Access::Kind kind);
+    void visit_indices(Expr const& place);
+    void visit_call(Call& call);
+    void visit_closure(Closure const& closure);
+
+    Access::Kind operands_ = Access::Kind::copy; // what the current node does with its operands
+};
+
+void AccessCollector::visit_indices(Expr const& place)
+{
+    Expr const* part = &place;
+    for (; Expr const* const whole = whole_of(*part); part = whole) {
+        if (part->kind != ExprKind::index)
+            continue;
+        read(*as<Index>(*part).index, Access::Kind::copy);
+        recorder.add_operation(*part, nullptr);
+    }
+    if (part->kind != ExprKind::local && part->kind != ExprKind::global)
+        read(const_cast<Expr&>(*part), Access::Kind::copy);
+}
+
+void AccessCollector::read(Expr& value, Access::Kind kind)
+{
+    if (std::optional<Path> const path = path_of(value)) {
+        visit_indices(value);
+        return recorder.add(*path, kind);
+    }
+    Access::Kind const outer =
+        std::exchange(operands_, is_printing(value) ? Access::Kind::look : Access::Kind::copy);
+    if (value.kind == ExprKind::closure)
+        visit_closure(as<Closure>(value));
+    else if (value.kind == ExprKind::call)
+        visit_call(as<Call>(value));
+    else
+        for_each_child(value, *this);
+    operands_ = outer;
+    recorder.add_operation(value, nullptr);
+}
+
+void AccessCollector::visit(Expr*& slot)
+{
+    read(*slot, operands_);
+}
+
+/// Making a closure copies the `self` that it uses. Its body runs later.
+void AccessCollector::visit_closure(Closure const& closure)
+{
+    for (Access const& access : closure.function->accesses.places)
+        if (Local* const local = access.path.local; local && local->self)
+            recorder.add({local, nullptr, local->type, {}},
+                         closure.borrows_self ? Access::Kind::count : Access::Kind::copy);
+}
+
+void AccessCollector::visit_call(Call& call)
+{
+    Function const& callee = *call.function;
+    std::vector<Expr*> const changed = changed_arguments(call);
+    for (std::size_t at = 0; at < call.arguments.size(); ++at) {
+        Expr& argument = *call.arguments[at];
+        bool const is_receiver = at == 0 && callee.owner && !callee.is_static;
+        std::optional<Path> path = path_of(argument);
+        if (path && std::ranges::count(changed, &argument) != 0) {
+            read(argument, Access::Kind::count);
+        } else if (path && is_receiver && callee.kind == FunctionKind::builtin &&
+                   !takes_callbacks(callee) && !holds_callbacks(call.type) &&
+                   !may_contain(call.type, argument.type)) {
+            // The result holds copies of elements at most.
+            bool const counts = callee.name == "len" || callee.name == "is_empty";
+            read(argument, counts ? Access::Kind::count : Access::Kind::look);
+            if (!counts && !argument.type->arguments.empty()) {
+                path->steps.push_back({PathStep::Kind::shared, argument.type->arguments.back()});
+                recorder.add(*path, Access::Kind::copy);
+            }
+        } else {
+            read(argument, Access::Kind::copy);
+        }
+    }
+}
+
+void AccessCollector::visit(Stmt*& slot)
+{
+    Accesses& found = recorder.found;
+    if (slot->kind == StmtKind::assign) {
+        auto& assignment = as<Assign>(*slot);
+        read(*assignment.target, Access::Kind::count);
+        read(*assignment.value, Access::Kind::copy);
+        return recorder.add_assignment(assignment);
+    }
+    if (slot->kind == StmtKind::let) {
+        auto const& let = as<Let>(*slot);
+        if (!let.value && let.local)
+            for (Expr* value : defaults_in_zero(let.local->type))
+                read(*value, Access::Kind::copy);
+    } else if (slot->kind == StmtKind::while_) {
+        found.waits = found.waits || as<While>(*slot).gives_way;
+    } else if (slot->kind == StmtKind::for_) {
+        auto const& loop = as<For>(*slot);
+        found.waits = found.waits || loop.gives_way || receives(loop);
+        found.calls_values = found.calls_values || holds_callbacks(loop.iterable->type);
+    }
+    for_each_child(*slot, *this);
+}
+
+/// Cuts the path short, so that a recursive function has a small, finite set of accesses. An access
+/// to the shorter path covers the original one.
+Path shortened(Path path)
+{
+    constexpr std::size_t max_steps = 4;
+    std::size_t length = 0;
+    auto const repeats = [&](PathStep const& step) {
+        return step.field && std::count(std::as_const(path.steps).data(), &step, step) != 0;
+    };
+    while (length < std::min(path.steps.size(), max_steps) && !repeats(path.steps[length]))
+        ++length;
+    bool const loses_view = path.has(PathStep::Kind::view, length);
+    path.steps.resize(length);
+    // The path must still say that it leaves the variable's own storage.
+    if (loses_view && !path.has(PathStep::Kind::view))
+        path.steps.push_back({PathStep::Kind::view, path.type_after(length)});
+    return path;
+}
+
+} // namespace
+
+Accesses accesses_of(Expr& code)
+{
+    AccessCollector collector;
+    Expr* root = &code;
+    collector.visit(root);
+    return std::move(collector.recorder.found);
+}
+
+Accesses accesses_of(Stmt& code)
+{
+    AccessCollector collector;
+    Stmt* root = &code;
+    collector.visit(root);
+    return std::move(collector.recorder.found);
+}
+
+Accesses accesses_during(Expr const& operation, Expr const* except)
+{
+    Recorder recorder;
+    recorder.add_operation(operation, except);
+    return std::move(recorder.found);
+}
+
+Accesses accesses_through(Expr const& call, Expr const& argument)
+{
+    Recorder recorder;
+    recorder.add_argument(call, argument);
+    return std::move(recorder.found);
+}
+
+Accesses accesses_during(Assign const& assignment)
+{
+    Recorder recorder;
+    recorder.add_assignment(assignment);
+    return std::move(recorder.found);
+}
+
+Accesses accesses_of_body(Function const& function)
+{
+    AccessCollector collector;
+    Expr* body = function.body;
+    collector.visit(body);
+    Accesses noticed;
+    noticed.add_flags(collector.recorder.found);
+    noticed.waits = noticed.waits || function.suspends;
+    for (Access const& access : collector.recorder.found.places) {
+        Local const* const local = access.path.local;
+        bool const is_own_copy = local && !local->reference && !local->self &&
+                                 !access.path.has(PathStep::Kind::view) &&
+                                 std::ranges::count(function.parameters, local) != 0;
+        if (!is_own_copy && !collector.bound.contains(local))
+            noticed.places.insert({shortened(access.path), access.kind});
+    }
+    return noticed;
+}
+
+Accesses accesses_beyond_parameters(Function const& function)
+{
+    Accesses beyond = function.accesses;
+    std::erase_if(beyond.places, [&](Access const& access) {
+        return std::ranges::count(function.parameters, access.path.local) != 0;
+    });
+    return beyond;
+}
+
+std::vector<Local*> written_locals(Accesses const& accesses)
+{
+    std::vector<Local*> locals;
+    for (auto const& [path, kind] : accesses.places)
+        if (kind == Access::Kind::write && path.local && !path.has(PathStep::Kind::view))
+            locals.push_back(path.local);
+    return locals;
+}
+
+} // namespace janus::semantics

@@ -1,0 +1,31 @@
+//! Collects the accesses of expressions and statements, using `Function::accesses` for what they
+//! call. Conservative: what the code may do counts as done. Pure; any thread.
+#pragma once
+
+#include "semantics/program/program.hpp"
+
+namespace janus::semantics {
+
+/// Returns what evaluating the expression may do. A closure in it counts where it is called.
+Accesses accesses_of(Expr& code);
+/// Returns what running the statement may do.
+Accesses accesses_of(Stmt& code);
+
+/// Returns what the operation itself may do once its operands have been evaluated. If `except` is
+/// one of the operands, accesses through that operand are left out.
+Accesses accesses_during(Expr const& operation, Expr const* except = nullptr);
+/// Returns the accesses of `accesses_during(call)` that are made through one argument.
+Accesses accesses_through(Expr const& call, Expr const& argument);
+/// Returns the write that an assignment makes once its operands have been evaluated.
+Accesses accesses_during(Assign const& assignment);
+
+/// Returns the accesses of a function's body that its callers can notice. Those through its
+/// parameters have the parameter as their variable.
+Accesses accesses_of_body(Function const& function);
+/// Returns `Function::accesses` without the accesses through the function's parameters.
+Accesses accesses_beyond_parameters(Function const& function);
+
+/// Returns the locals whose own storage the accesses change.
+std::vector<Local*> written_locals(Accesses const& accesses);
+
+} // namespace janus::semantics

@@ -1,0 +1,19 @@
+//! Summarises what every function may do to variables, by a fixed point over the calls, and derives
+//! what code that cannot be identified at a call may do. Reports nothing. Not thread-safe for one
+//! program.
+#pragma once
+
+#include "semantics/program/program.hpp"
+
+namespace janus::semantics {
+
+/// Sets `Function::accesses` and `Trait::changes_objects`. Marks the variables that have aliases or
+/// are changed through them, and the methods that change `self` in this way. Call it once it is
+/// known which functions suspend.
+void find_function_accesses(Program& program);
+
+/// Sets `Program::of_function_values`, `of_impls` and `during_waits`. Call it once captures are
+/// known.
+void find_indirect_accesses(Program& program);
+
+} // namespace janus::semantics

@@ -1,0 +1,283 @@
+#include "semantics/analyse/lost_writes.hpp"
+
+#include "semantics/analyse/accesses.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/walk.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <optional>
+#include <unordered_map>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+namespace janus::semantics {
+
+using diagnostics::Code;
+using diagnostics::Diagnostic;
+
+namespace {
+
+/// Returns a place that the argument copies into a trait object, although it is passed and not
+/// stored: in a branch of an `if` or `match`, or in an option. Null if there is none.
+Expr const* copied_object(Expr const* value, bool is_converted = false)
+{
+    if (!value)
+        return nullptr;
+    switch (value->kind) {
+    case ExprKind::convert: {
+        auto const& conversion = as<Convert>(*value);
+        bool const makes_object = conversion.conversion == Conversion::dynamic;
+        return conversion.shares ? nullptr
+                                 : copied_object(conversion.operand, is_converted || makes_object);
+    }
+    case ExprKind::block:
+        return copied_object(as<Block>(*value).value, is_converted);
+    case ExprKind::if_: {
+        Expr const* const found = copied_object(as<If>(*value).then, is_converted);
+        return found ? found : copied_object(as<If>(*value).otherwise, is_converted);
+    }
+    case ExprKind::match:
+        for (MatchArm const& arm : as<Match>(*value).arms)
+            if (Expr const* const found = copied_object(arm.body, is_converted))
+                return found;
+        return nullptr;
+    default:
+        return is_converted && value->type->kind != TypeKind::dyn && path_of(*value) ? value
+                                                                                     : nullptr;
+    }
+}
+
+bool writes_through(Function const& function, Local const* parameter)
+{
+    return std::ranges::any_of(function.accesses.places, [&](Access const& access) {
+        return access.kind == Access::Kind::write && access.path.local == parameter;
+    });
+}
+
+class LostWriteFinder final : public Visitor {
+public:
+    explicit LostWriteFinder(diagnostics::Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override;
+    void visit(Stmt*& slot) override;
+    void visit_function(Function& function) override;
+    void bind(Local& local) override { origins_.emplace(&local, origin_); }
+
+    /// Reports the writes into a function's or pattern's own copy that nothing reads afterwards.
+    void report_unread();
+
+private:
+    /// How a local that is not a `var` got its value.
+    enum class Origin { let, parameter, closure_parameter, loop, pattern };
+    struct OwnWrite {
+        Local const* local;
+        Span span;
+        std::uint32_t noticed_from; // A read at this offset or later may see the write.
+    };
+
+    void check_call(Expr const& call);
+    void check_copied_objects(Call const& call);
+    void check_writes(Accesses const& accesses, Span span, bool is_through_view);
+    bool check_write(Path const& path, Span span, bool is_through_view);
+    void report(Span span, std::string message, std::string_view help, Local const* local);
+
+    diagnostics::Diagnostics& diagnostics_;
+    Origin origin_ = Origin::pattern;
+    std::unordered_map<Local const*, Origin> origins_;
+    std::unordered_map<Local const*, std::uint32_t> last_reads_; // offsets in the source
+    std::vector<OwnWrite> own_writes_;
+    std::unordered_set<Expr const*> lent_;    // arguments that may stand for the caller's object
+    Local const* assigned_ = nullptr;         // the variable that the current statement changes
+    std::optional<std::uint32_t> outer_loop_; // offset of the outermost loop around the code
+};
+
+void LostWriteFinder::report(Span span, std::string message, std::string_view help,
+                             Local const* local)
+{
+    Diagnostic problem{Code::S0004, span, std::move(message)};
+    if (local && !local->name.empty())
+        problem.at(local->span, fmt::format("`{}` declared here", local->name));
+    diagnostics_.add(std::move(problem.suggest(std::string(help))));
+}
+
+constexpr std::string_view help_for_parameter =
+    "declare the parameter as `&mut` to change the caller's value, or put it into a `var`";
+constexpr std::string_view help_for_binding =
+    "change the original through its own name, or put the value into a `var`";
+
+/// Returns whether it has reported the write.
+bool LostWriteFinder::check_write(Path const& path, Span span, bool is_through_view)
+{
+    if (path.global) {
+        if (path.global->mutable_ || path.global->deferred)
+            return false;
+        report(span, fmt::format("this would change a copy of `{}`", path.global->name),
+               "declare it with `var`", nullptr);
+        return true;
+    }
+    Local const* const local = path.local;
+    if (local->mutable_)
+        return false;
+    if (local->name.empty()) {
+        report(span, "this would change a copy that is dropped", help_for_binding, nullptr);
+        return true;
+    }
+    auto const known = origins_.find(local);
+    Origin const origin = local->kind > LocalKind::parameter ? Origin::let
+                          : known == origins_.end()          ? Origin::pattern
+                                                             : known->second;
+    bool const is_element = std::ranges::any_of(path.steps, [](PathStep const& step) {
+        return !step.field && step.kind != PathStep::Kind::removable;
+    });
+    if (origin == Origin::let && is_element && local->kind != LocalKind::actor_parameter)
+        return false;
+    bool const has_own_copy =
+        origin == Origin::pattern || (origin == Origin::parameter && !local->shared_cell);
+    if (has_own_copy && is_element && !(is_through_view && origin == Origin::parameter)) {
+        own_writes_.push_back({local, span, outer_loop_.value_or(span.begin)});
+        return false;
+    }
+    if (origin == Origin::let)
+        report(span, fmt::format("this changes `{}`, which is immutable", local->name),
+               "declare it with `var`", local);
+    else
+        report(span, fmt::format("this would change only the copy `{}`", local->name),
+               local->kind == LocalKind::parameter ? help_for_parameter : help_for_binding, local);
+    return true;
+}
+
+void LostWriteFinder::check_writes(Accesses const& accesses, Span span, bool is_through_view)
+{
+    for (auto const& [path, kind] : accesses.places) {
+        bool const writes_variable = kind == Access::Kind::write && (path.local || path.global) &&
+                                     !path.has(PathStep::Kind::view);
+        if (writes_variable && check_write(path, span, is_through_view))
+            return;
+    }
+}
+
+void LostWriteFinder::check_call(Expr const& call)
+{
+    std::vector<Expr*> const changed = changed_arguments(call);
+    for (Expr const* argument : arguments_of(call)) {
+        if (call.kind != ExprKind::call || as<Call>(call).function->kind != FunctionKind::builtin)
+            lent_.insert(argument);
+        if (std::ranges::count(changed, argument) != 0) {
+            std::optional<Path> const path = path_of(*argument);
+            if (!path)
+                report(call.span, "this would change a copy that is dropped",
+                       "put the value into a `var` first", nullptr);
+            else
+                check_writes({{{*path, Access::Kind::write}}}, argument->span, false);
+        } else if (argument->type->kind == TypeKind::slice ||
+                   argument->type->kind == TypeKind::dyn) {
+            check_writes(accesses_through(call, *argument), argument->span, true);
+        }
+    }
+}
+
+void LostWriteFinder::check_copied_objects(Call const& call)
+{
+    Function const& callee = *call.function;
+    for (std::size_t at = 0; at < call.arguments.size() && at < callee.parameters.size(); ++at)
+        if (Expr const* const copied = copied_object(call.arguments[at]);
+            copied && writes_through(callee, callee.parameters[at]))
+            report(copied->span, fmt::format("`{}` would change a copy of this value", callee.name),
+                   "pass the variable itself to a parameter of the type `&dyn`", nullptr);
+}
+
+void LostWriteFinder::visit(Expr*& slot)
+{
+    if (slot->kind == ExprKind::local && as<LocalRef>(*slot).local != assigned_) {
+        std::uint32_t& last = last_reads_[as<LocalRef>(*slot).local];
+        last = std::max(last, slot->span.begin + 1);
+    }
+    if (slot->kind == ExprKind::call_value)
+        check_call(*slot);
+    if (slot->kind == ExprKind::convert && as<Convert>(*slot).shares && !lent_.contains(slot))
+        report(slot->span, "a stored `&dyn` is a copy, so changing it would not change this value",
+               "leave out `&mut`", nullptr);
+    Local const* const outer = assigned_;
+    if (slot->kind == ExprKind::call) {
+        auto const& call = as<Call>(*slot);
+        check_call(call);
+        check_copied_objects(call);
+        // The length does not show a write to an element.
+        if (call.function->kind == FunctionKind::builtin && call.function->name == "len" &&
+            call.arguments[0]->kind == ExprKind::local)
+            return;
+        for (Expr const* argument : changed_arguments(call))
+            assigned_ = changed_local(*argument);
+        // A result may tell what the call has done.
+        if (call.type->kind != TypeKind::void_)
+            assigned_ = outer;
+    }
+    for_each_child(*slot, *this);
+    assigned_ = outer;
+}
+
+void LostWriteFinder::visit(Stmt*& slot)
+{
+    Local const* const outer_assigned = assigned_;
+    std::optional<std::uint32_t> const outer_loop = outer_loop_;
+    if (slot->kind == StmtKind::assign) {
+        auto const& assignment = as<Assign>(*slot);
+        if (std::optional<Path> const path = path_of(*assignment.target)) {
+            bool const is_through_view = path->has(PathStep::Kind::view);
+            check_writes(is_through_view ? accesses_during(assignment)
+                                         : Accesses{{{*path, Access::Kind::write}}},
+                         assignment.target->span, is_through_view);
+        }
+        assigned_ = changed_local(*assignment.target);
+    } else if (slot->kind == StmtKind::let && as<Let>(*slot).local) {
+        origins_.emplace(as<Let>(*slot).local, Origin::let);
+    } else if (slot->kind == StmtKind::let && as<Let>(*slot).pattern) {
+        Origin const outer = std::exchange(origin_, Origin::let);
+        for_each_child(*as<Let>(*slot).pattern, *this);
+        origin_ = outer;
+    } else if (slot->kind == StmtKind::for_) {
+        Origin const outer = std::exchange(origin_, Origin::loop);
+        for_each_child(*as<For>(*slot).pattern, *this);
+        origin_ = outer;
+    }
+    if (!outer_loop_ && (slot->kind == StmtKind::for_ || slot->kind == StmtKind::while_))
+        outer_loop_ = slot->span.begin;
+    for_each_child(*slot, *this);
+    assigned_ = outer_assigned;
+    outer_loop_ = outer_loop;
+}
+
+void LostWriteFinder::visit_function(Function& function)
+{
+    for (Local const* parameter : function.parameters)
+        origins_.emplace(parameter, function.kind == FunctionKind::closure
+                                        ? Origin::closure_parameter
+                                        : Origin::parameter);
+    Visitor::visit_function(function);
+}
+
+void LostWriteFinder::report_unread()
+{
+    for (auto const& [local, span, noticed_from] : own_writes_)
+        if (last_reads_[local] <= noticed_from)
+            report(span,
+                   fmt::format("this changes only the copy `{}`, which is not read afterwards",
+                               local->name),
+                   local->kind == LocalKind::parameter ? help_for_parameter : help_for_binding,
+                   local);
+}
+
+} // namespace
+
+void refuse_lost_writes(Program& program, diagnostics::Diagnostics& diagnostics)
+{
+    LostWriteFinder finder{diagnostics};
+    for_each_root(program, finder);
+    finder.report_unread();
+}
+
+} // namespace janus::semantics

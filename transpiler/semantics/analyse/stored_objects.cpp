@@ -1,0 +1,145 @@
+#include "semantics/analyse/stored_objects.hpp"
+
+#include "semantics/program/containment.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/walk.hpp"
+
+#include <algorithm>
+#include <span>
+#include <unordered_set>
+
+namespace janus::semantics {
+
+namespace {
+
+/// Finds the traits that have objects which can change.
+class ChangeableTraitFinder final : public Visitor {
+public:
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (slot->type && slot->type->kind == TypeKind::dyn && slot->type->trait->changes_objects)
+            add(*slot->type->trait);
+        for_each_child(*slot, *this);
+    }
+
+    std::unordered_set<Trait const*> found;
+
+private:
+    void add(Trait const& trait)
+    {
+        if (trait.changes_objects && found.insert(&trait).second)
+            for (TypeRef const super : trait.supertraits)
+                add(*super->trait);
+    }
+};
+
+bool is_literal_of_parts(Expr const& value)
+{
+    return value.kind == ExprKind::construct || value.kind == ExprKind::construct_case ||
+           value.kind == ExprKind::tuple || value.kind == ExprKind::list ||
+           value.kind == ExprKind::map || value.kind == ExprKind::none ||
+           (value.kind == ExprKind::call &&
+            as<Call>(value).function->kind == FunctionKind::builtin &&
+            as<Call>(value).arguments.empty());
+}
+
+class StoreFinder final : public Visitor {
+public:
+    explicit StoreFinder(std::unordered_set<Trait const*> traits) : traits_(std::move(traits)) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::call)
+            visit_call(as<Call>(*slot));
+        else if (slot->kind == ExprKind::construct)
+            store_all(as<Construct>(*slot).fields);
+        else if (slot->kind == ExprKind::construct_case)
+            store_all(as<ConstructCase>(*slot).fields);
+        else if (slot->kind == ExprKind::tuple || slot->kind == ExprKind::list)
+            store_all(as<Many>(*slot).elements);
+        else if (slot->kind == ExprKind::map)
+            store_all(as<MapLiteral>(*slot).entries);
+        else if (slot->kind == ExprKind::convert &&
+                 as<Convert>(*slot).conversion == Conversion::dynamic && !viewed_by(*slot))
+            store(as<Convert>(*slot).operand);
+        for_each_child(*slot, *this);
+    }
+    void visit(Stmt*& slot) override
+    {
+        if (slot->kind == StmtKind::assign)
+            store(as<Assign>(*slot).value);
+        // A local without a name holds an argument for a call that is made later.
+        auto const* const let = slot->kind == StmtKind::let ? &as<Let>(*slot) : nullptr;
+        if (let && !(let->local && (let->local->reference || let->local->name.empty())))
+            store(let->value);
+        for_each_child(*slot, *this);
+    }
+
+    void store(Expr* value)
+    {
+        // The parts of a literal, and the operand of a new trait object, are stored themselves.
+        if (!value || is_literal_of_parts(*value) || !holds_objects(value->type))
+            return;
+        if (value->kind != ExprKind::convert)
+            value->copies_objects = true;
+        else if (as<Convert>(*value).conversion != Conversion::dynamic)
+            store(as<Convert>(*value).operand);
+    }
+
+private:
+    void store_all(std::span<Expr* const> values)
+    {
+        for (Expr* value : values)
+            store(value);
+    }
+
+    /// Generic code does not know that what it stores holds objects, so its callers copy them.
+    void visit_call(Call const& call)
+    {
+        Function const& callee = *call.function;
+        if (!callee.mutates_self && !std::ranges::any_of(callee.parameters, &Local::reference))
+            return;
+        for (std::size_t at = 0; at < call.arguments.size() && at < callee.parameters.size();
+             ++at) {
+            Local const& parameter = *callee.parameters[at];
+            bool const is_generic = any_part(parameter.type, [](TypeRef part) {
+                return part->kind == TypeKind::parameter && part->bounds.empty();
+            });
+            if (is_generic && !parameter.self && !parameter.reference)
+                store(call.arguments[at]);
+        }
+    }
+
+    bool holds_objects(TypeRef type) const
+    {
+        auto const is_changeable = [&](TypeRef part) {
+            return part->kind == TypeKind::dyn && traits_.contains(part->trait);
+        };
+        return any_part(type, [&](TypeRef part) {
+            return is_changeable(part) || std::ranges::any_of(part->bounds, is_changeable);
+        });
+    }
+
+    std::unordered_set<Trait const*> traits_;
+};
+
+} // namespace
+
+void find_stored_objects(Program& program)
+{
+    if (std::ranges::none_of(program.traits, &Trait::changes_objects))
+        return;
+    ChangeableTraitFinder traits;
+    for_each_root(program, traits);
+    StoreFinder finder{std::move(traits.found)};
+    for_each_root(program, finder);
+    for (Global& global : program.globals)
+        finder.store(global.initial);
+    for (Actor& actor : program.actors)
+        for (Field& field : actor.state)
+            finder.store(field.initial);
+}
+
+} // namespace janus::semantics

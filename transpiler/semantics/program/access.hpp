@@ -1,0 +1,84 @@
+//! Accesses: which parts of which variables a piece of code reads, copies or changes. They tell
+//! whether a reference stays valid while that code runs (decision 102). Plain values.
+#pragma once
+
+#include "semantics/program/expression.hpp"
+
+#include <compare>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <vector>
+
+namespace janus::semantics {
+
+/// One step from a value to a part of it. All elements of one collection count as the same part.
+struct PathStep {
+    enum class Kind : std::uint8_t {
+        fixed, ///< Exists as long as the whole does: a field, or an element of a tuple or array.
+        removable, ///< Can disappear, but copies do not share it: the content of an option.
+        shared,    ///< Can move, and copies share it: an element of a collection, a boxed field.
+        view,      ///< Belongs to another value: an element of a slice, the object of a `&dyn`.
+    };
+    Kind kind{};
+    TypeRef type = nullptr;       ///< Type of the part.
+    Field const* field = nullptr; ///< Null unless the part is a field.
+    std::uint32_t position = 0;   ///< Position in a tuple.
+
+    friend auto operator<=>(PathStep const&, PathStep const&) = default;
+};
+
+/// A variable and the steps to a part of it. A path without a variable begins at any value of its
+/// type that a slice or a trait object refers to.
+struct Path {
+    Local* local = nullptr;
+    Global const* global = nullptr;
+    TypeRef type = nullptr; ///< Type of the variable.
+    std::vector<PathStep> steps;
+
+    /// Returns the type of the part that the first `count` steps lead to.
+    TypeRef type_after(std::size_t count) const { return count ? steps[count - 1].type : type; }
+    /// Returns whether a step at position `from` or later is of this kind.
+    bool has(PathStep::Kind kind, std::size_t from = 0) const;
+    /// Returns whether every step is `fixed`, so that the part never moves.
+    bool is_fixed() const;
+    /// Returns the rest of the path behind its last `view` step, as a path without a variable.
+    std::optional<Path> behind_view() const;
+
+    friend auto operator<=>(Path const&, Path const&) = default;
+};
+
+/// Returns the path of a place such as `a.b[i]`, or nothing if the expression is not a place.
+/// A local that stands for another place is replaced by the path of that place.
+std::optional<Path> path_of(Expr const& place);
+
+struct Access {
+    enum class Kind : std::uint8_t {
+        count, ///< Reads only the length.
+        look,  ///< Reads the value and keeps no copy.
+        copy,  ///< May make a copy, which shares the storage of collections.
+        write,
+    };
+    Path path;
+    Kind kind{};
+
+    friend auto operator<=>(Access const&, Access const&) = default;
+};
+
+/// Everything that a piece of code may do to variables.
+struct Accesses {
+    std::set<Access> places;
+    bool calls_values = false; ///< Calls a function value; see `Program::of_function_values`.
+    bool calls_impls = false;  ///< May compare, hash or print a value; see `Program::of_impls`.
+    bool waits = false;        ///< Lets other code run; see `Program::during_waits`.
+    bool resets_actor = false; ///< Replaces the state of its grain with `reload` or `erase`.
+
+    /// Adds the flags of `other`, but not its places.
+    void add_flags(Accesses const& other);
+    /// Adds the flags and the places of `other`.
+    void add(Accesses const& other);
+
+    friend bool operator==(Accesses const&, Accesses const&) = default;
+};
+
+} // namespace janus::semantics

@@ -1,0 +1,79 @@
+#include "semantics/program/containment.hpp"
+
+#include <algorithm>
+#include <vector>
+
+namespace janus::semantics {
+
+namespace {
+
+bool can_be_viewed(TypeRef type)
+{
+    return type->kind == TypeKind::slice ||
+           (type->kind == TypeKind::structure && type->structure->cpp_name == "janus::List");
+}
+
+class PartSearch {
+public:
+    explicit PartSearch(std::function<bool(TypeRef)> const& predicate) : predicate_(predicate) {}
+
+    bool finds(TypeRef type, bool is_declared)
+    {
+        if (!type || (is_declared && type->kind == TypeKind::parameter))
+            return false;
+        if (predicate_(type))
+            return true;
+        if (type->kind == TypeKind::function || type->kind == TypeKind::slice ||
+            type->kind == TypeKind::dyn)
+            return false;
+        if (std::ranges::any_of(held_types(type),
+                                [&](TypeRef part) { return finds(part, is_declared); }))
+            return true;
+        auto const in_field = [&](Field const& field) { return finds(field.type, true); };
+        if (type->kind == TypeKind::structure)
+            return enter(type->structure) && std::ranges::any_of(type->structure->fields, in_field);
+        return type->kind == TypeKind::variants && enter(type->variants) &&
+               std::ranges::any_of(type->variants->cases, [&](Case const& one) {
+                   return std::ranges::any_of(one.fields, in_field);
+               });
+    }
+
+private:
+    bool enter(Entity const* entity)
+    {
+        if (std::ranges::count(entered_, entity) != 0)
+            return false;
+        entered_.push_back(entity);
+        return true;
+    }
+
+    std::function<bool(TypeRef)> const& predicate_;
+    std::vector<Entity const*> entered_;
+};
+
+} // namespace
+
+bool may_be_same(TypeRef left, TypeRef right)
+{
+    if (left == right || left->kind == TypeKind::parameter || right->kind == TypeKind::parameter)
+        return true;
+    if (left->kind == TypeKind::slice || right->kind == TypeKind::slice)
+        return can_be_viewed(left) && can_be_viewed(right) &&
+               may_be_same(left->arguments[0], right->arguments[0]);
+    return left->kind == right->kind && left->structure == right->structure &&
+           left->variants == right->variants && left->trait == right->trait &&
+           left->extern_type == right->extern_type && left->number == right->number &&
+           std::ranges::equal(left->arguments, right->arguments, may_be_same);
+}
+
+bool any_part(TypeRef type, std::function<bool(TypeRef)> const& predicate)
+{
+    return PartSearch(predicate).finds(type, false);
+}
+
+bool may_contain(TypeRef whole, TypeRef part)
+{
+    return any_part(whole, [part](TypeRef type) { return may_be_same(type, part); });
+}
+
+} // namespace janus::semantics
