@@ -9,10 +9,30 @@
 
 namespace janus::detail {
 
-Home::Home()
+namespace {
+
+/// Returns the token of the actor that runs in this cell, or that the task in it belongs to.
+std::shared_ptr<void const>& incarnation_token(Cell& cell)
 {
-    if (Cell* const cell = this_thread().cell) {
-        strand_ = StrandRef(&own_strand(*cell));
+    Cell* const owner = extras_of(cell).acts_for.cell;
+    return extras_of(owner != nullptr ? *owner : cell).incarnation_token;
+}
+
+} // namespace
+
+Home::Home(bool is_actor)
+{
+    Cell* const cell = this_thread().cell;
+    if (cell == nullptr) {
+        return;
+    }
+    strand_ = StrandRef(&own_strand(*cell));
+    if (is_actor) {
+        std::shared_ptr<void const>& token = incarnation_token(*cell);
+        if (!token) {
+            token = std::make_shared<char>();
+        }
+        incarnation_ = token;
     }
 }
 
@@ -27,6 +47,10 @@ void Home::check(std::source_location where) const
     Extras const* const extras = now.cell->extras;
     if (now.strand != home && (extras == nullptr || extras->strand.get() != home)) {
         panic("", "somebody else called this function, which shares variables with who made it",
+              where);
+    }
+    if (incarnation_ && incarnation_ != incarnation_token(*now.cell)) {
+        panic("", "this function uses the state of an actor that has ended, or is not the caller",
               where);
     }
 }

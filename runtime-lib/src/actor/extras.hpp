@@ -89,7 +89,9 @@ struct Extras : Pooled {
     Address full_target; // overfilled by the last message; wait for room before the next
 
     std::uint64_t incarnation = 0; // counts those that have ended
-    bool awaits_token = false;     // a cancel token may call back into this one
+    // Identifies the present incarnation to the functions that use its state. Made on demand.
+    std::shared_ptr<void const> incarnation_token;
+    bool awaits_token = false; // a cancel token may call back into this one
     OwnTimers timers;
 
     std::unique_ptr<CrashRecord> crashes;

@@ -131,6 +131,9 @@ void destroy_incarnation(Cell& cell, AskError const* owed) noexcept
     Current& now = current();
     AskError const* const outer = std::exchange(now.drop_reason, owed);
     delete std::exchange(cell.body, nullptr);
+    if (cell.extras != nullptr) {
+        cell.extras->incarnation_token.reset();
+    }
     now.drop_reason = outer;
 }
 

@@ -279,7 +279,7 @@ private:
         bool actor = false; // state, parameters or functions of the actor
     };
     cpp::Expr closure(semantics::Expr& expression);
-    static cpp::Expr confined(bool is_confined, cpp::Expr function);
+    cpp::Expr confined(semantics::Expr const& value, cpp::Expr function) const;
     Captures captures_of(semantics::Function& closure) const;
     static std::string path_text(cpp::Expr const& path);
     cpp::Expr waiting_closure(semantics::Closure const& written, Captures const& captures);

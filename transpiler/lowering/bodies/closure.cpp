@@ -1,6 +1,7 @@
 #include "lowering/bodies/body.hpp"
 
 #include "lowering/values/mentions.hpp"
+#include "semantics/analyse/task_sharing.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
@@ -105,9 +106,15 @@ std::vector<cpp::Parameter> Body::closure_parameters(Function& function, Body& i
 }
 
 /// A function that uses variables which others change may only run where it was made.
-cpp::Expr Body::confined(bool is_confined, cpp::Expr function)
+cpp::Expr Body::confined(Expr const& value, cpp::Expr function) const
 {
-    return is_confined ? cpp::call("janus::confined", {std::move(function)}) : std::move(function);
+    bool const is_closure = value.kind == ExprKind::closure;
+    if (!(is_closure ? as<Closure>(value).confined : as<FunctionRef>(value).confined))
+        return function;
+    bool const refers_to_actor = is_closure ? shape_.actor && uses_actor(as<Closure>(value))
+                                            : as<FunctionRef>(value).function->actor != nullptr;
+    return cpp::call(refers_to_actor ? "janus::confined_to_actor" : "janus::confined",
+                     {std::move(function)});
 }
 
 cpp::Expr Body::closure(Expr& expression)

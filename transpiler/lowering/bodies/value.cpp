@@ -73,7 +73,7 @@ cpp::Expr Body::written(Expr& expression, Use use)
     case ExprKind::global:
         return global(*as<GlobalRef>(expression).global);
     case ExprKind::function_reference:
-        return confined(as<FunctionRef>(expression).confined, function_value(expression));
+        return confined(expression, function_value(expression));
     case ExprKind::self_reference:
         return cpp::call("janus::self<" + module_.spell(*shape_.actor) + ">", {});
     case ExprKind::call:
@@ -187,7 +187,7 @@ cpp::Expr Body::composed_value(Expr& expression, Use use)
         return cpp::call(made.exclusive ? "janus::range_until" : "janus::range", parts);
     }
     case ExprKind::closure:
-        return confined(as<Closure>(expression).confined, closure(expression));
+        return confined(expression, closure(expression));
     case ExprKind::interpolation:
         return interpolation(expression);
     case ExprKind::intrinsic:

@@ -254,7 +254,7 @@ void SharedVariables::decide()
     for (Call* server : servers_)
         server->in_parallel = may_run_anywhere(*server->arguments[1]);
     for (FunctionRef* reference : references_)
-        reference->confined = users_.contains(reference->function);
+        reference->confined = users_.contains(reference->function) || reference->function->actor;
 }
 
 void SharedVariables::run()
