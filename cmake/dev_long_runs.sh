@@ -1,4 +1,5 @@
-# The commands of `dev` that run something for long: `sim`, `soak` and `crash`. Sourced by `dev`.
+# The commands of `dev` that run something for long: `sim`, `soak`, `crash` and `oracle`. Sourced
+# by `dev`.
 
 # Sets `preset` to the build that $1 names, if it names one.
 choose_build() {
@@ -75,4 +76,24 @@ command_crash() {
     say "building crash_ledgers in build/$preset"
     build "$preset" crash_ledgers
     bash "$root/tests/crash/crash.sh" "$root/build/$preset/bin/crash_ledgers" "$@"
+}
+
+command_oracle() {
+    local first=1 seeds=1000
+    while (($# > 0)); do
+        case "$1" in
+        --seeds) seeds="${2:-}" && shift ;;
+        --first) first="${2:-}" && shift ;;
+        --seed) first="${2:-}" seeds=1 && shift ;;
+        *) fail "oracle: unknown argument '$1' (see ./dev --help)" 2 ;;
+        esac
+        shift
+    done
+    [[ "$seeds" =~ ^[1-9][0-9]*$ && "$first" =~ ^(0|[1-9][0-9]*)$ ]] ||
+        fail "oracle: --seeds, --first and --seed need a number" 2
+    set_up
+    say "building oracle in build/dev"
+    build dev oracle janus_installed
+    JOBS="$jobs" bash "$root/tests/oracle/oracle.sh" "$root/build/dev" "$first" "$seeds" \
+        clang++-19 g++
 }

@@ -1,8 +1,5 @@
-# Random programs: what they print must be what a small interpreter of the checked program says.
-# docs/decisions tells how many ran; run more with
-#   bash tests/oracle/oracle.sh build/dev/bin/oracle build/dev/lib/janus/toolchain.txt \
-#     1 10000 100 g++
-if(NOT TARGET janus_compiler OR NOT TARGET janus_runtime)
+# Random programs must do what a reference interpreter says. `./dev oracle` runs more of them.
+if(NOT TARGET janus_compiler OR NOT TARGET janus_runtime OR NOT JANUS_SANITIZE MATCHES "address")
   return()
 endif()
 
@@ -11,9 +8,10 @@ add_executable(oracle ${sources})
 janus_own_target(oracle)
 janus_compile_together(oracle ${sources})
 target_link_libraries(oracle PRIVATE janus_compiler fmt::fmt)
+target_compile_definitions(oracle PRIVATE
+  JANUS_ORACLE_SHARED_MODULE="${CMAKE_CURRENT_SOURCE_DIR}/shared.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}oracle/random_programs"
-  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/oracle.sh" "$<TARGET_FILE:oracle>"
-          "${JANUS_BUILD_TREE}/${CMAKE_INSTALL_LIBDIR}/janus/toolchain.txt"
-          1 40 40 "${CMAKE_CXX_COMPILER}")
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/oracle.sh" "${JANUS_BUILD_TREE}" 1 40
+          "${CMAKE_CXX_COMPILER}")
 set_tests_properties("${JANUS_TEST_PREFIX}oracle/random_programs" PROPERTIES
   LABELS oracle TIMEOUT 240)

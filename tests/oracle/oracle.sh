@@ -1,85 +1,191 @@
 #!/usr/bin/env bash
-# oracle.sh ORACLE TOOLCHAIN FIRST COUNT BATCH CXX...: runs random programs and compares them with
-# what the reference interpreter says. ORACLE is the program of this folder, TOOLCHAIN the file that
-# says how `janusc run` compiles. Every compiler gets each batch of BATCH programs as one
-# translation unit. A batch with a difference is kept, and its place is printed.
+# oracle.sh BUILD FIRST COUNT CXX...: tests the random programs of COUNT seeds from FIRST on.
+#
+# BUILD is a build folder with AddressSanitizer, in which `oracle` and `janus_runtime` are built.
+# Every compiler gets the programs of one type family as one translation unit. Each failure is
+# printed on a line that begins with its seed, and its files are kept. JOBS (default 1) says how
+# many families are tested at the same time.
 set -uo pipefail
 
-oracle=$1 toolchain=$2 first=$3 count=$4 batch=$5
-shift 5
-compilers=("$@")
+if (($# < 4)); then
+    echo "usage: oracle.sh BUILD FIRST COUNT CXX..." >&2
+    exit 2
+fi
+build=$(realpath "$1") first=$2 last=$(($2 + $3 - 1))
+compilers=("${@:4}")
+family_size=100 # TypeFamily::size
 
-words() { sed -n "s,^$1 ,,p" "$toolchain"; }
-mapfile -t flags < <(words flag)
-mapfile -t includes < <(words include | sed 's,^,-I,')
-mapfile -t links < <(words link)
+toolchain() { sed -n "s,^$1 ,,p" "$build"/lib*/janus/toolchain.txt; }
+mapfile -t flags < <(toolchain flag && toolchain include | sed 's,^,-I,')
+mapfile -t links < <(toolchain link)
+# The runtime needs the sanitizer libraries of the compiler that built it.
+linker=$(toolchain compiler)
+flags+=(-O0 -w)
+! command -v mold >/dev/null || links+=(-fuse-ld=mold)
+# The runtime must be sanitized too. Only then does it bypass its memory pool, which would hide the
+# use of a freed block.
+if [[ "${flags[*]}" != *-fsanitize=*address* ]]; then
+    echo "oracle.sh: $build is not a build with AddressSanitizer; use build/dev" >&2
+    exit 2
+fi
+export ASAN_OPTIONS=detect_stack_use_after_return=1
+! command -v llvm-symbolizer >/dev/null ||
+    ASAN_OPTIONS+=":external_symbolizer_path=$(command -v llvm-symbolizer)"
 
 work=$(mktemp -d) || exit 2
-trap '[ -n "${kept:-}" ] || rm -rf "$work"' EXIT
+touch "$work/failures" "$work/endings"
+trap '[[ -s "$work/failures" ]] || rm -rf "$work"' EXIT
 
-complain() {
-    kept=yes
-    echo "difference: seeds $seed to $((seed + size - 1)), $compiler: $1 (see $folder)"
-    failed=1
+# Only clang checks for undefined behaviour, because that check slows g++ down by more than half.
+cxx() { # CXX ARGUMENT...
+    local options=(-fno-sanitize=undefined)
+    [[ "$1" != *clang* ]] || options=(-fpch-instantiate-templates -ferror-limit=0)
+    "$1" "${flags[@]}" "${options[@]}" "${@:2}"
 }
 
-# The headers of the runtime, compiled once for each compiler.
-prepare() {
-    local place="$work/${1##*/}"
-    mkdir -p "$place"
-    echo '#include <janus/actor.hpp>' >"$place/runtime.hpp"
-    "$1" -O0 -w "${flags[@]}" "${includes[@]}" -x c++-header "$place/runtime.hpp" \
-        -o "$place/runtime.hpp.gch" 2>"$place/log" || cat "$place/log"
+precompile_runtime() { # CXX
+    local header="$work/${1##*/}.hpp"
+    echo '#include <janus/actor.hpp>' >"$header"
+    cxx "$1" -x c++-header "$header" -o "$header.gch"
 }
 
-run_batch() {
-    local number code name="${compiler##*/}"
-    if ! "$compiler" -O0 -w "${flags[@]}" -include "$work/$name/runtime.hpp" \
-        "${includes[@]}" -I"$folder" "$folder/batch.jan.cpp" -o "$folder/program" "${links[@]}" \
-        >"$folder/$name.log" 2>&1; then
-        complain "the generated C++ is refused: $(grep -m1 -E 'error' "$folder/$name.log")"
+# The functions below run in the folder of a family.
+
+# Prints a failure, and keeps the log that shows it.
+report() { # SEEDS TOOL PROBLEM LOG
+    local kept="$PWD/p${1%% *}.${2##*/}.log"
+    cp "$4" "$kept"
+    echo "seed $1: ${2##*/}: $3 (see $kept)" | tee -a "$work/failures" failures
+}
+
+first_error() { grep -m1 -o -i -E 'error(\[|:).*' "$1" | cut -c1-160; }
+
+# Writes a `main` that runs the programs its arguments name, and translates it to batch.cpp.
+translate() { # SEED...
+    local seed
+    {
+        printf 'import p%s\n' "$@"
+        printf 'func main() do\n    for seed in args() do\n        println("# ", seed)\n'
+        for seed; do
+            printf '        run_%s() when seed == "%s"\n' "$seed" "$seed"
+        done
+        printf '    end\nend\n'
+    } >batch.jan
+    rm -rf cpp
+    { "$build/bin/oracle" translate batch.jan cpp; } >log 2>&1 &&
+        printf '#include "%s"\n' cpp/*.cpp >batch.cpp
+}
+
+compile() { # CXX
+    cxx "$1" -include "$work/${1##*/}.hpp" -Icpp -c batch.cpp -o batch.o >log 2>&1 &&
+        "$linker" "${flags[@]}" batch.o -o program "${links[@]}" >log 2>&1
+}
+
+# Runs the programs in one process, and returns whether they did what the interpreter says.
+behaves() { # SEED...
+    local seed status=0 ending=${endings[$1]}
+    for seed; do
+        echo "# $seed"
+        cat "p$seed.expected"
+    done >expected
+    { timeout 60 ./program -- "$@" >output; } 2>log || status=$?
+    problem=$(grep -m1 -o -E '(Address|Leak)Sanitizer: [a-zA-Z-]*|runtime error: .*' log)
+    if [[ -n "$problem" ]]; then
+        return 1
+    elif [[ "$ending" == returns ]] && ((status != 0)); then
+        problem="exit code $status: $(head -1 log)"
+    elif [[ "$ending" == panics* ]] && ! { ((status == 1)) && grep -q "${ending#* }" log; }; then
+        problem="no panic with ${ending#* }"
+    fi
+    diff expected output >>log || problem=${problem:-wrong output}
+    [[ -z "$problem" ]]
+}
+
+# A program that panics needs its own process. The others get one only if their common run fails.
+run_programs() { # CXX SEED...
+    local compiler=$1 seed problem together=() alone=()
+    for seed in "${@:2}"; do
+        if [[ "${endings[$seed]}" == returns ]]; then together+=("$seed"); else alone+=("$seed"); fi
+    done
+    ((${#together[@]} == 0)) || behaves "${together[@]}" || alone+=("${together[@]}")
+    for seed in "${alone[@]}"; do
+        behaves "$seed" || report "$seed" "$compiler" "$problem" log
+    done
+}
+
+# Finds the seeds that made a tool fail, and still tests all others. Each seed that the log names
+# is tried alone. If the log names none, the seeds are halved.
+isolate() { # TOOL COMPILERS SEED...
+    local tool=$1 chosen=$2 seed others=() problem failed_before saved_log named
+    shift 2
+    problem=$(first_error log)
+    if (($# == 1)); then
+        report "$1" "$tool" "${problem:-it fails}" log
         return
     fi
-    read -r -a numbers <"$folder/arguments"
-    if ! timeout 60 "$folder/program" -- "${numbers[@]}" >"$folder/$name.output" \
-        2>"$folder/$name.error" ||
-        ! cmp -s "$folder/expected" "$folder/$name.output"; then
-        complain "$(diff "$folder/expected" "$folder/$name.output" | head -3 | tr '\n' ' ')"
+    failed_before=$(wc -l <failures)
+    saved_log=$(mktemp -p .) && cp log "$saved_log"
+    named=$(grep -v -E 'warning|included from|^ ' log | grep -o -P '\bp\d+(?=(_lib)?\.jan)')
+    for seed; do
+        if grep -q -x "p$seed" <<<"$named"; then check "$chosen" "$seed"; else others+=("$seed"); fi
+    done
+    if ((${#others[@]} == $#)); then
+        check "$chosen" "${others[@]:0:$# / 2}"
+        check "$chosen" "${others[@]:$# / 2}"
+    elif ((${#others[@]} > 0)); then
+        check "$chosen" "${others[@]}"
     fi
-    while read -r number code; do
-        timeout 20 "$folder/program" -- "$number" >"$folder/$name.output" \
-            2>"$folder/$name.error"
-        if [ $? != 1 ] || ! grep -q "$code" "$folder/$name.error" ||
-            ! cmp -s "$folder/$number.expected" "$folder/$name.output"; then
-            complain "program $number must panic with $code"
-        fi
-    done <"$folder/panics"
+    (($(wc -l <failures) > failed_before)) ||
+        report "$*" "$tool" "only together: $problem" "$saved_log"
 }
 
-failed=0
-compared=0
-panicked=0
-for compiler in "${compilers[@]}"; do
-    prepare "$compiler"
-done
-for ((seed = first; seed < first + count; seed += batch)); do
-    size=$((batch < first + count - seed ? batch : first + count - seed))
-    folder=$work/$seed
-    mkdir -p "$folder"
-    compiler=janusc
-    if ! made=$("$oracle" "$seed" "$size" "$folder" 2>"$folder/refused"); then
-        complain "$(head -2 "$folder/refused" | tr '\n' ' ')"
-        continue
-    fi
-    compared=$((compared + made))
-    panicked=$((panicked + $(wc -l <"$folder/panics")))
-    before=$failed
-    failed=0
-    for compiler in "${compilers[@]}"; do
-        run_batch
+check() { # COMPILERS SEED...
+    local chosen=$1 compiler
+    shift
+    for compiler in $chosen; do
+        if ! translate "$@"; then
+            isolate janusc "$chosen" "$@"
+            return
+        elif compile "$compiler"; then
+            run_programs "$compiler" "$@"
+        else
+            isolate "$compiler" "$compiler" "$@"
+        fi
     done
-    [ "$failed" = 1 ] || rm -rf "$folder"
-    failed=$((failed | before))
+}
+
+check_family() { # FIRST LAST
+    local seed ending seeds=()
+    local -A endings
+    mkdir "$work/$1" && cd "$work/$1" && touch failures || exit 2
+    if ! "$build/bin/oracle" write . $(seq "$1" "$2") >endings 2>log; then
+        report "$1 to $2" oracle "$(head -1 log)" log
+        return
+    fi
+    cat endings >>"$work/endings"
+    while read -r seed ending; do
+        endings[$seed]=$ending
+        [[ "$ending" == incomparable* ]] || seeds+=("$seed")
+    done <endings
+    ((${#seeds[@]} == 0)) || check "${compilers[*]}" "${seeds[@]}"
+    rm -rf program batch.o cpp
+    [[ -s failures ]] || rm -rf "$work/$1"
+}
+
+for compiler in "${compilers[@]}"; do
+    precompile_runtime "$compiler" || exit 2
 done
-echo "$compared programs compared ($panicked of them panic), seeds $first to $((first + count - 1))"
-exit "$failed"
+for ((from = first; from <= last; from = to + 1)); do
+    to=$((from - from % family_size + family_size - 1))
+    ((to <= last)) || to=$last
+    (($(jobs -r -p | wc -l) < ${JOBS:-1})) || wait -n
+    check_family "$from" "$to" &
+done
+wait
+rm -f "$work"/*.gch
+
+count() { grep -c -E "^[0-9]+$1" "$work/endings"; }
+echo "seeds $first to $last: $(count ' (returns|panics)') programs compared" \
+    "($(count ' panics') of them panic), $(count ' incomparable') left out," \
+    "$(cut -d: -f1 "$work/failures" | sort -u | wc -l) failed"
+[[ ! -s "$work/failures" ]] && (($(count .) == last - first + 1))

@@ -1,118 +1,158 @@
-// oracle FIRST COUNT FOLDER: makes the programs with the seeds FIRST … FIRST+COUNT-1, translates
-// them as one module to FOLDER/batch.jan.{hpp,cpp}, and says what they must do:
-// FOLDER/arguments names those that come to their end, FOLDER/expected is what these print
-// together, FOLDER/panics has a line `NUMBER CODE` for each that panics and FOLDER/NUMBER.expected
-// what it prints before. Exit 1: janusc refuses a program.
+// Writes random Janus programs, and says what a program must do. oracle.sh compares that with what
+// the compiled program does.
 #include "diagnostics/render.hpp"
 #include "driver/compile.hpp"
-#include "generator.hpp"
-#include "interpreter.hpp"
+#include "driver/disk.hpp"
+#include "generator/generator.hpp"
+#include "interpreter/interpreter.hpp"
+#include "syntax/parser.hpp"
 
-#include <cstdlib>
+#include <fmt/format.h>
+
+#include <filesystem>
 #include <fstream>
-#include <iostream>
-#include <optional>
+#include <sstream>
+#include <stdexcept>
 
 namespace {
 
 using namespace janus;
+using oracle::Outcome;
 
-std::string prefix_of(std::uint64_t seed)
-{
-    return "p" + std::to_string(seed) + "_";
-}
+constexpr char const* usage = R"(usage: oracle write FOLDER SEED...
+           Writes the programs pSEED.jan, the modules they import, and pSEED.expected with the
+           output of each. Prints a line for each seed: the seed, and then `returns`, `panics CODE`
+           or `incomparable REASON`. The seeds must differ only in their last two digits.
+       oracle run FILE...
+           Interprets the program that consists of the files.
+       oracle translate FILE FOLDER
+           Writes the C++ for the file and for all that it imports, as `janusc run` does.
+)";
 
-std::string all_programs(std::uint64_t first, std::uint64_t count)
-{
-    std::string text;
-    std::string calls;
-    std::optional<oracle::TypeFamily> types;
-    for (std::uint64_t seed = first; seed < first + count; ++seed) {
-        if (!types || seed % oracle::TypeFamily::programs == 0)
-            text += types.emplace(seed / oracle::TypeFamily::programs).text();
-        text += oracle::random_program(seed, *types, prefix_of(seed)) + "\n";
-        calls += "            \"" + std::to_string(seed) + "\" => " + prefix_of(seed) + "main()\n";
+/// Parses modules and keeps their text and their syntax trees alive.
+class Modules {
+public:
+    ast::Module const* parse(std::string const& path, std::string text)
+    {
+        diagnostics::Diagnostics diagnostics;
+        trees_.push_back(syntax::parse(sources_.add(path, path, std::move(text)), diagnostics));
+        if (diagnostics.has_errors())
+            throw std::runtime_error(diagnostics::render_text(diagnostics, sources_));
+        return &trees_.back();
     }
-    return text +
-           "func main() do\n    for wanted in args() do\n        println(\"# \", wanted)\n"
-           "        match wanted do\n" +
-           calls + "            _ => println(\"unknown\")\n        end\n    end\nend\n";
-}
 
-void write(std::string const& path, std::string const& text)
+private:
+    source::SourceSet sources_;
+    std::deque<ast::Module> trees_;
+};
+
+void write_file(std::filesystem::path const& path, std::string const& text)
 {
     std::ofstream file(path);
-    file << text;
-    if (!file.flush())
-        std::cerr << "oracle: cannot write '" << path << "'\n";
+    if (!(file << text).flush())
+        throw std::runtime_error(fmt::format("cannot write '{}'", path.string()));
 }
 
-semantics::Function const& main_of(semantics::Program const& program, std::uint64_t seed)
+std::string read_file(std::string const& path)
 {
-    for (semantics::Declaration const& declared : program.modules.back()->declarations)
-        if (declared.function && declared.function->name == prefix_of(seed) + "main")
-            return *declared.function;
-    throw oracle::Unknown{"main of " + std::to_string(seed)};
+    std::ostringstream text;
+    if (!(text << std::ifstream(path).rdbuf()))
+        throw std::runtime_error(fmt::format("cannot read '{}'", path));
+    return text.str();
 }
 
-void expect(semantics::Program const& program, std::uint64_t first, std::uint64_t count,
-            std::string const& folder)
+std::string ending_of(Outcome const& outcome)
 {
-    std::string arguments;
-    std::string expected;
-    std::string panics;
-    std::uint64_t compared = 0;
-    oracle::Interpreter interpreter;
-    for (std::uint64_t seed = first; seed < first + count; ++seed) {
-        oracle::Outcome const outcome = interpreter.run(main_of(program, seed));
-        std::string const shown = "# " + std::to_string(seed) + "\n" + outcome.output;
-        if (outcome.too_long)
-            continue;
-        ++compared;
-        if (outcome.panic.empty()) {
-            arguments += std::to_string(seed) + " ";
-            expected += shown;
-        } else {
-            panics += std::to_string(seed) + " " + outcome.panic + "\n";
-            write(folder + "/" + std::to_string(seed) + ".expected", shown);
-        }
+    if (outcome.ending == Outcome::Ending::returned)
+        return "returns";
+    return (outcome.ending == Outcome::Ending::panicked ? "panics " : "incomparable ") +
+           outcome.detail;
+}
+
+Outcome interpret(std::vector<ast::Module const*> const& program, std::string const& name)
+{
+    try {
+        return oracle::interpret(program);
+    } catch (oracle::Unsupported const& unsupported) {
+        throw std::runtime_error(
+            fmt::format("{}: the interpreter does not support {}", name, unsupported.construct));
     }
-    write(folder + "/arguments", arguments);
-    write(folder + "/expected", expected);
-    write(folder + "/panics", panics);
-    std::cout << compared << "\n";
+}
+
+void write_programs(std::filesystem::path const& folder, std::span<std::string const> seeds)
+{
+    std::uint64_t const family_number = std::stoull(seeds[0]) / oracle::TypeFamily::size;
+    oracle::TypeFamily const family(family_number);
+    Modules modules;
+    auto const add = [&](oracle::GeneratedModule const& module) {
+        std::filesystem::path const path = folder / (module.name + ".jan");
+        write_file(path, module.text);
+        return modules.parse(path.string(), module.text);
+    };
+    std::filesystem::create_directories(folder);
+    std::vector const imported{add({"shared", read_file(JANUS_ORACLE_SHARED_MODULE)}),
+                               add({"types", family.module})};
+    for (std::string const& seed : seeds) {
+        if (std::stoull(seed) / oracle::TypeFamily::size != family_number)
+            throw std::runtime_error(fmt::format(
+                "the seeds {} and {} use different types; write them to different folders",
+                seeds[0], seed));
+        std::vector<ast::Module const*> program = imported;
+        for (auto const& module : oracle::random_program(std::stoull(seed), family))
+            program.push_back(add(module));
+        Outcome const outcome = interpret(program, "seed " + seed);
+        write_file(folder / fmt::format("p{}.expected", seed), outcome.output);
+        fmt::print("{} {}\n", seed, ending_of(outcome));
+    }
+}
+
+int run_program(std::span<std::string const> paths)
+{
+    Modules modules;
+    std::vector<ast::Module const*> program;
+    for (std::string const& path : paths)
+        program.push_back(modules.parse(path, read_file(path)));
+    Outcome const outcome = interpret(program, paths[0]);
+    fmt::print("{}", outcome.output);
+    if (outcome.ending == Outcome::Ending::returned)
+        return 0;
+    fmt::print(stderr, "{}\n", ending_of(outcome));
+    return 1;
+}
+
+/// `janusc compile` cannot do this: it writes only the files that are named, and files that are
+/// named together all see each other.
+int translate(std::string const& path, std::filesystem::path const& folder)
+{
+    driver::Options options;
+    options.load.files = {path};
+    options.load.emit_imports = true;
+    options.goal = driver::Goal::generate;
+    auto const result = driver::compile(driver::Disk(), options);
+    fmt::print(stderr, "{}", diagnostics::render_text(result->diagnostics, result->loaded.sources));
+    std::filesystem::create_directories(folder);
+    for (driver::GeneratedFile const& file : result->generated)
+        write_file(folder / file.name, file.text);
+    return result->ok() ? 0 : 1;
 }
 
 } // namespace
 
 int main(int argc, char** argv)
 {
-    if (argc != 4) {
-        std::cerr << "usage: oracle FIRST COUNT FOLDER\n";
-        return 2;
-    }
-    std::uint64_t const first = std::strtoull(argv[1], nullptr, 10);
-    std::uint64_t const count = std::strtoull(argv[2], nullptr, 10);
-    std::string const folder = argv[3];
-    std::string const text = all_programs(first, count);
-    write(folder + "/batch.jan", text);
-    source::MemoryFileSystem files;
-    files.add("batch.jan", text);
-    driver::Options options;
-    options.load.files = {"batch.jan"};
-    options.goal = driver::Goal::generate;
-    auto const result = driver::compile(files, options);
-    if (!result->ok()) {
-        std::cerr << diagnostics::render_text(result->diagnostics, result->loaded.sources);
-        return 1;
-    }
-    for (driver::GeneratedFile const& file : result->generated)
-        write(folder + "/" + file.name, file.text);
+    std::vector<std::string> const words(argv + 1, argv + argc);
     try {
-        expect(*result->program, first, count, folder);
-    } catch (oracle::Unknown const& unknown) {
-        std::cerr << "oracle: the interpreter does not know " << unknown.what << "\n";
-        return 1;
+        if (words.size() >= 3 && words[0] == "write") {
+            write_programs(words[1], std::span(words).subspan(2));
+            return 0;
+        }
+        if (words.size() >= 2 && words[0] == "run")
+            return run_program(std::span(words).subspan(1));
+        if (words.size() == 3 && words[0] == "translate")
+            return translate(words[1], words[2]);
+        fmt::print(stderr, "{}", usage);
+    } catch (std::exception const& error) {
+        fmt::print(stderr, "oracle: {}\n", error.what());
     }
-    return 0;
+    return 2;
 }

@@ -1,0 +1,98 @@
+//! The state of one run of the interpreter, and the functions that its parts offer each other.
+#pragma once
+
+#include "value.hpp"
+
+#include <deque>
+#include <map>
+#include <optional>
+
+namespace janus::oracle {
+
+/// Names a variable or a part of one. A place is a path and not an address, so it stays meaningful
+/// whatever happens to the collections along the way.
+struct Place {
+    Value* variable = nullptr;
+    /// Each step is the number of a field, the index of an element, or the key of a map.
+    std::vector<Value> steps = {};
+    /// How many of the steps a `let name = &mut place` has taken.
+    std::size_t borrowed_steps = 0;
+};
+
+/// A name in scope. `&mut` and `&dyn` bind a name to a place that another name owns.
+struct Binding {
+    std::string_view name;
+    Place place;
+    Binding const* outer = nullptr;
+};
+using Scope = Binding const*;
+
+/// Thrown to leave a function.
+struct Return {
+    Value value;
+};
+/// Thrown by `break` and `continue`.
+struct LoopExit {
+    bool continues = false;
+};
+
+struct Machine {
+    std::map<std::string_view, ast::Decl const*> declarations;
+    /// The methods of all `impl`s, by the names of the type and of the method.
+    std::map<std::pair<std::string_view, std::string_view>, ast::Function const*> methods;
+    Scope globals = nullptr;
+    // Variables and bindings live until the run ends, so closures can simply point to them.
+    std::deque<Value> variables;
+    std::deque<Binding> bindings;
+    std::string output;
+    std::size_t work = 0;
+
+    /// Counts work, and throws `Incomparable` when the program has done too much.
+    void spend(std::size_t amount);
+    Place new_variable(Value value) { return {&variables.emplace_back(std::move(value))}; }
+    Scope bind(Scope outer, std::string_view name, Place place)
+    {
+        return &bindings.emplace_back(Binding{name, std::move(place), outer});
+    }
+};
+
+// expressions.cpp
+Value evaluate(Machine& machine, ast::Expr const& node, Scope scope);
+/// Returns the declaration that `Name` or `Name[T]` refers to, or null.
+ast::Decl const* declaration_named(Machine const& machine, ast::Expr const& node);
+/// Returns the case of the enum or error type, with an empty payload.
+Value make_variant(ast::Decl const& type, std::string_view name);
+
+// statements.cpp
+Value run_block(Machine& machine, ast::Block const& block, Scope scope);
+/// Runs the statement, adds what it declares to `scope`, and returns its value.
+Value execute(Machine& machine, ast::Stmt const& node, Scope& scope);
+/// Evaluates the condition of an `if` or a `while`, and adds what it binds to `scope`.
+bool holds(Machine& machine, ast::Condition const& condition, Scope& scope);
+
+// places.cpp
+/// Returns the innermost binding of the name, or null.
+Binding const* find_binding(Scope scope, std::string_view name);
+/// Evaluates the operands of a place from left to right, without looking at the place itself. The
+/// value of any other expression is put into a new variable.
+Place locate(Machine& machine, ast::Expr const& node, Scope scope);
+/// Follows the path as the variable is now. Panics if an element is missing.
+Value& resolve(Place const& place);
+/// Assigns to the place. If the last step is a key that its map lacks, the key is added.
+void store(Place const& place, Value value);
+
+// calls.cpp
+Value evaluate_call(Machine& machine, ast::Call const& node, Scope scope);
+Value call_function(Machine& machine, ast::Function const& function, std::vector<Place> arguments);
+Value call_closure(Machine& machine, Value const& closure, std::vector<Value> arguments);
+
+// patterns.cpp
+/// Returns whether the value matches, and adds copies of the parts it binds to `scope`.
+bool matches(Machine& machine, ast::Pattern const& pattern, Value const& value, Scope& scope);
+
+// library.cpp
+Value call_library_function(Machine& machine, std::string_view name, std::vector<Value> arguments);
+Value call_library_method(Machine& machine, std::string_view name, Value& self,
+                          std::vector<Value> const& arguments);
+
+} // namespace janus::oracle
