@@ -23,7 +23,7 @@ std::string function_text(std::string signature, std::string const& indent,
            indent + "}\n";
 }
 
-/// Not called as the function is, which it would hide.
+/// Returns the virtual function behind a method, whose own name belongs to the static function.
 cpp::Function member_of(cpp::Function const& method)
 {
     cpp::Function member = method;
@@ -45,18 +45,15 @@ std::string trait_text(cpp::DataType const& trait)
         member.suffix = " = 0";
         text += "    " + signature_text(member, false, ";", 4);
     }
-    text += "};\n";
     for (cpp::Function const& method : trait.methods) {
-        cpp::Function free = method;
-        free.result = "inline " + free.result;
-        free.parameters.insert(
-            free.parameters.begin(),
-            {"janus::Dyn<" + trait.name + trait.template_arguments + "> const&", "self", false});
-        text += "\n" + head +
-                function_text(signature_text(free, true, "", 0), "",
+        cpp::Function call = method;
+        call.result = "static " + call.result;
+        call.parameters.insert(call.parameters.begin(),
+                               {"janus::Dyn<" + trait.name + "> const&", "self", false});
+        text += function_text("\n    " + signature_text(call, false, "", 4), "    ",
                               "self->" + method.name + "_(" + arguments_text(method, "") + ")");
     }
-    return text;
+    return text + "};\n";
 }
 
 std::string trait_object_text(cpp::DataType const& trait)

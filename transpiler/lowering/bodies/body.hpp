@@ -236,6 +236,7 @@ private:
     /// `operation` that takes them may run code of the program, its references are protected.
     std::vector<cpp::Expr> operands(std::vector<Operand> const& wanted, Order order,
                                     semantics::Expr const* operation = nullptr);
+    bool is_viewed_late(semantics::Expr const& call, semantics::Expr const& argument) const;
     Lowered lower_operand(Operand const& operand, Effect later, semantics::Expr const* operation);
     bool is_temporary(cpp::Expr const& text) const;
     void keep(Operand const& operand, Lowered& lowered);
@@ -278,10 +279,11 @@ private:
         std::vector<semantics::Local const*> locals;
         bool actor = false; // state, parameters or functions of the actor
     };
+    using CapturedNames = std::map<semantics::Local const*, std::string>;
     cpp::Expr closure(semantics::Expr& expression);
     cpp::Expr confined(semantics::Expr const& value, cpp::Expr function) const;
     Captures captures_of(semantics::Function& closure) const;
-    static std::string path_text(cpp::Expr const& path);
+    CapturedNames name_captures(Captures const& captures, semantics::Closure const& closure);
     cpp::Expr waiting_closure(semantics::Closure const& written, Captures const& captures);
     cpp::Expr recursive(semantics::Local const& itself, cpp::Expr told);
     std::vector<cpp::Parameter> closure_parameters(semantics::Function& function, Body& inner,

@@ -66,7 +66,9 @@ std::vector<Body::Operand> Body::arguments_of(Function const& function,
             wanted.push_back({arguments[i], use_read, borrowed || self, true});
             continue;
         }
-        wanted.push_back({arguments[i], {deduced, by_value && !self}, self});
+        // A `&dyn` argument stands for the object in its place, as a receiver does.
+        bool const is_place = self || arguments[i]->type->kind == TypeKind::dyn;
+        wanted.push_back({arguments[i], {deduced, by_value && !self}, is_place});
     }
     return wanted;
 }
@@ -193,13 +195,13 @@ std::vector<cpp::Expr> Body::in_written_order(Call& call)
     return arguments;
 }
 
-/// A `&dyn` has a function for each method; a type parameter has its `janus::Impl`.
+/// A `&dyn` calls a static function of its trait, and a type parameter one of its `janus::Impl`.
 std::string Body::trait_method(Call const& call) const
 {
     std::string const& name = module_.names.simple(call.function);
     TypeRef const self = call.static_owner ? call.static_owner : call.arguments[0]->type;
     if (self->kind == TypeKind::dyn)
-        return name;
+        return module_.spell(*self->trait, self->arguments) + "::" + name;
     return module_.spell_impl(call.trait, self) +
            (call.type_arguments.empty() ? "::" : "::template ") + name +
            type_arguments(call.type_arguments);
@@ -331,7 +333,8 @@ cpp::Expr Body::call_value(Expr& expression)
     std::vector<Operand> list{{made.callee, use_read, true}};
     for (std::size_t i = 0; i < made.arguments.size(); ++i) {
         bool const borrowed = borrows(made.callee->type, i);
-        list.push_back({made.arguments[i], borrowed ? use_read : use_give, borrowed, borrowed});
+        bool const is_place = borrowed || made.arguments[i]->type->kind == TypeKind::dyn;
+        list.push_back({made.arguments[i], borrowed ? use_read : use_give, is_place, borrowed});
     }
     auto parts = operands(list, Order::unspecified, &made);
     cpp::Expr const callee = parts[0];

@@ -86,6 +86,23 @@ Body::Captures Body::captures_of(Function& closure) const
     return captures;
 }
 
+/// Returns the C++ variable to capture for each local. In the guard of an arm, a name of the
+/// pattern stands for a part of the matched value, so it gets a variable first.
+Body::CapturedNames Body::name_captures(Captures const& captures, Closure const& closure)
+{
+    CapturedNames captured;
+    for (Local const* local : captures.locals) {
+        if (local->function == closure.function)
+            continue;
+        cpp::Expr outside = spelled(*local, closure.span);
+        captured[local] =
+            outside.kind == cpp::ExprKind::name
+                ? outside.text
+                : held_as(names_.make_in_front(local->name), local->type, std::move(outside));
+    }
+    return captured;
+}
+
 std::vector<cpp::Parameter> Body::closure_parameters(Function& function, Body& inner, bool by_value)
 {
     Mentions const mentions = mentions_in(*function.body);
@@ -124,6 +141,7 @@ cpp::Expr Body::closure(Expr& expression)
     Captures const captures = captures_of(function);
     if (function.suspends && (captures.actor || !captures.locals.empty()))
         return waiting_closure(written, captures);
+    CapturedNames const captured = name_captures(captures, written);
     cpp::Lambda lambda;
     names_.open();
     Body inner(module_, names_,
@@ -138,14 +156,9 @@ cpp::Expr Body::closure(Expr& expression)
             itself = local;
             continue;
         }
-        cpp::Expr const outside = spelled(*local, expression.span);
-        if (outside.kind == cpp::ExprKind::name) {
-            lambda.captures.push_back(capture_text(written, *local, outside.text));
-            continue;
-        }
-        std::string const name = names_.take(local->name);
-        lambda.captures.push_back(name + " = " + path_text(outside));
-        inner.bind(local, cpp::name(name));
+        lambda.captures.push_back(capture_text(written, *local, captured.at(local)));
+        if (spelled(*local, expression.span).kind != cpp::ExprKind::name)
+            inner.bind(local, cpp::name(captured.at(local)));
     }
     lambda.parameters = closure_parameters(function, inner, function.suspends);
     bool const own_value = itself && is_own_value(function, itself);
@@ -189,6 +202,7 @@ static std::string handed_type(ModuleContext const& module, Closure const& writt
 cpp::Expr Body::waiting_closure(Closure const& written, Captures const& captures)
 {
     Function& function = *written.function;
+    CapturedNames const captured = name_captures(captures, written);
     cpp::Lambda outer;
     cpp::Lambda coroutine;
     std::vector<cpp::Expr> handed;
@@ -215,18 +229,11 @@ cpp::Expr Body::waiting_closure(Closure const& written, Captures const& captures
             handed.push_back(cpp::name(told));
             continue;
         }
-        cpp::Expr const outside = spelled(*local, local->span);
-        std::string captured = outside.text;
-        if (outside.kind == cpp::ExprKind::name) {
-            outer.captures.push_back(capture_text(written, *local, captured));
-        } else {
-            captured = names_.take(local->name);
-            outer.captures.push_back(captured + " = " + path_text(outside));
-        }
+        outer.captures.push_back(capture_text(written, *local, captured.at(local)));
         std::string const name = names_.take(local->name);
         coroutine.parameters.push_back({handed_type(module_, written, *local), name, false});
         inner.bind(local, cpp::name(name));
-        handed.push_back(cpp::name(captured));
+        handed.push_back(cpp::name(captured.at(local)));
     }
     for (cpp::Parameter& parameter : closure_parameters(function, inner, true)) {
         bool const used = !parameter.name.empty();
@@ -245,27 +252,6 @@ cpp::Expr Body::waiting_closure(Closure const& written, Captures const& captures
         cpp::jump("return", cpp::call(cpp::lambda(std::move(coroutine)), std::move(handed))));
     cpp::Expr made = cpp::lambda(std::move(outer));
     return itself ? recursive(*itself, std::move(made)) : made;
-}
-
-std::string Body::path_text(cpp::Expr const& path)
-{
-    // Only what patterns make: names, members and a dereference.
-    switch (path.kind) {
-    case cpp::ExprKind::member:
-        return path_text(path.parts[0]) + "." + path.text;
-    case cpp::ExprKind::arrow:
-        return path_text(path.parts[0]) + "->" + path.text;
-    case cpp::ExprKind::prefix:
-        return path.text + path_text(path.parts[0]);
-    case cpp::ExprKind::call: {
-        std::string text = path_text(path.parts[0]) + "(";
-        for (std::size_t i = 1; i < path.parts.size(); ++i)
-            text += (i == 1 ? "" : ", ") + path_text(path.parts[i]);
-        return text + ")";
-    }
-    default:
-        return path.text;
-    }
 }
 
 } // namespace janus::lowering

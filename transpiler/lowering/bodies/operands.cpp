@@ -31,6 +31,21 @@ bool is_passed_by_value(Expr const& operation, Expr const& operand)
     return !is_receiver && (callee.suspends || callee.kind == FunctionKind::actor_method);
 }
 
+/// Returns whether the operand is a number or the like, which C++ copies. A parameter of a generic
+/// type is a reference whatever its type argument is.
+bool is_passed_as_scalar(Expr const& operation, Expr const& operand)
+{
+    if (!is_small(operand.type))
+        return false;
+    if (operation.kind != ExprKind::call)
+        return true;
+    auto const& call = as<Call>(operation);
+    auto const at = static_cast<std::size_t>(std::ranges::find(call.arguments, &operand) -
+                                             call.arguments.begin());
+    return at >= call.function->parameters.size() ||
+           call.function->parameters[at]->type->kind != TypeKind::parameter;
+}
+
 /// Returns whether the operand is the `self` of a method that can refer to it throughout. A method
 /// expects its `self` to change under other names, so only the storage has to last.
 bool is_lasting_receiver(Expr const& operation, Expr const& operand)
@@ -67,12 +82,25 @@ cpp::Expr Body::snapshot(Expr const& value, cpp::Expr text) const
     return cpp::call(module_.spell(value.type), {cpp::method(std::move(text), "list", {})});
 }
 
+/// Returns whether the argument is a view or `&dyn` of a place that another argument may change.
+bool Body::is_viewed_late(Expr const& call, Expr const& argument) const
+{
+    auto const arguments = semantics::arguments_of(call);
+    Expr const* const place =
+        arguments.empty() || !viewed_by(argument) ? nullptr : lent_place(call, argument);
+    return place && std::ranges::any_of(arguments, [&](Expr* other) {
+               return other != &argument && effect_of(*other) == Effect::any &&
+                      is_changed_by(accesses_of(*other), *place);
+           });
+}
+
 Body::Lowered Body::lower_operand(Operand const& operand, Effect later, Expr const* operation)
 {
     Expr& expression = *operand.expression;
     if (is_void(expression.type) && !operand.borrows)
         return {value(expression, use_give), Effect::none}; // `void` is a value like others here
-    if (operation && needs_loan(*operation, expression)) {
+    if (operation &&
+        (needs_loan(*operation, expression) || is_viewed_late(*operation, expression))) {
         save_indices(expression);
         return {{}, Effect::panics, true, true, true};
     }
@@ -136,8 +164,8 @@ std::vector<bool> Body::needed_snapshots(std::vector<Operand> const& wanted,
     std::vector<bool> needed(wanted.size(), false);
     for (std::size_t at = 0; operation && at < wanted.size(); ++at) {
         Expr const& operand = *wanted[at].expression;
-        if (wanted[at].borrows || lowered[at].is_lent || is_small(operand.type) ||
-            is_void(operand.type) || is_temporary(lowered[at].text) ||
+        if (wanted[at].borrows || lowered[at].is_lent || is_void(operand.type) ||
+            is_temporary(lowered[at].text) || is_passed_as_scalar(*operation, operand) ||
             is_passed_by_value(*operation, operand) || is_lasting_receiver(*operation, operand))
             continue;
         needed[at] =

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <unordered_set>
 #include <utility>
 
 namespace janus::lowering {
@@ -13,14 +14,38 @@ namespace {
 
 using namespace semantics;
 
-void reach(Module const* from, std::vector<Module const*>& reached)
+/// Returns the modules that `from` imports, directly or not, in depth-first order.
+std::vector<Module const*> imported_by(Module const& from)
 {
-    for (Module const* import : from->imports) {
-        if (std::find(reached.begin(), reached.end(), import) != reached.end())
-            continue;
-        reached.push_back(import);
-        reach(import, reached);
+    std::vector<Module const*> found;
+    std::unordered_set<Module const*> seen;
+    auto const visit = [&](Module const& module, auto const& self) -> void {
+        for (Module const* import : module.imports) {
+            if (seen.insert(import).second) {
+                found.push_back(import);
+                self(*import, self);
+            }
+        }
+    };
+    visit(from, visit);
+    return found;
+}
+
+/// Returns those of `modules` that import `target`, directly or through each other.
+std::set<Module const*> importers_of(Module const& target,
+                                     std::vector<Module const*> const& modules)
+{
+    std::set<Module const*> found;
+    auto const leads_to_target = [&](Module const* import) {
+        return import == &target || found.contains(import);
+    };
+    for (bool grew = true; grew;) {
+        grew = false;
+        for (Module const* module : modules)
+            if (module != &target && std::ranges::any_of(module->imports, leads_to_target))
+                grew = found.insert(module).second || grew;
     }
+    return found;
 }
 
 /// Collects the types of other modules that the declarations of one module name.
@@ -292,24 +317,20 @@ private:
     std::map<Module const*, std::set<Module const*>> held_;
 };
 
-/// The modules that a header must include, and those that only the source needs.
-void add_includes(Module const& module, Headers& headers, ForeignNeeds& needs,
-                  std::set<Module const*>& cyclic)
+/// Adds the modules that the header must include, and those that only the source needs.
+/// Returns the modules that are in an import cycle with this one.
+std::set<Module const*> add_includes(Module const& module, Headers& headers, ForeignNeeds& needs)
 {
     std::vector<Module const*> const& together = needs.together;
-    std::vector<Module const*> reached;
-    reach(&module, reached);
+    std::vector<Module const*> const reached = imported_by(module);
+    std::set<Module const*> cyclic = importers_of(module, reached);
     bool const leads = together.front() == &module;
     if (!leads)
         needs.header_includes.push_back(together.front()->path);
     for (Module const* other : reached) {
         if (other == &module || (!leads && other == together.front()))
             continue;
-        std::vector<Module const*> back;
-        reach(other, back);
-        bool const returns = std::find(back.begin(), back.end(), &module) != back.end();
-        if (returns)
-            cyclic.insert(other);
+        bool const returns = cyclic.contains(other);
         // The first of those together needs what any of them does.
         bool wanted = false;
         for (Module const* user : together) {
@@ -324,6 +345,7 @@ void add_includes(Module const& module, Headers& headers, ForeignNeeds& needs,
         else
             needs.source_includes.push_back(other->path);
     }
+    return cyclic;
 }
 
 /// Returns the modules in `together` that the templates of `module` use, except the first one,
@@ -350,8 +372,7 @@ ForeignNeeds foreign_needs(Program const& program, Module const& module, EntityN
     ForeignNeeds needs;
     Headers headers(program, names);
     needs.together = headers.together(module);
-    std::set<Module const*> cyclic;
-    add_includes(module, headers, needs, cyclic);
+    std::set<Module const*> const cyclic = add_includes(module, headers, needs);
     for (Module const* const other : module.impl_modules)
         if (other != &module && std::ranges::count(needs.header_includes, other->path) == 0 &&
             std::ranges::count(needs.source_includes, other->path) == 0)

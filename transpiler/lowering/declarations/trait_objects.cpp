@@ -64,6 +64,8 @@ cpp::DataType lower_trait(ModuleContext& module, Trait const& trait)
            std::any_of(trait.generics.begin(), trait.generics.end(), is_parameter))
         made.held += "_";
     module.hidden = {made.held, "Of"};
+    for (Function const* method : dynamic_methods(trait))
+        module.hidden.insert(module.names.simple(method));
     bind_supertraits(module, trait);
     for (Function const* method : dynamic_methods(trait)) {
         made.methods.push_back(virtual_method(module, *method));

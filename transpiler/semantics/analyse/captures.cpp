@@ -65,6 +65,7 @@ private:
     bool borrowed_ = false;         // the closure visited next is an argument of the library
     std::vector<Made> made_;
     std::unordered_set<Local const*> kept_; // those whose value is used for more than a call
+    std::vector<std::pair<Local const*, Local const*>> passed_; // an argument and its parameter
 };
 
 void CaptureFinder::use(Local& local)
@@ -125,12 +126,15 @@ void CaptureFinder::give(Call& call, std::size_t at)
 {
     Expr*& argument = call.arguments[at];
     Function const& callee = *call.function;
-    bool const known = callee.body && at < callee.parameters.size() &&
-                       (callee.kind == FunctionKind::free || callee.kind == FunctionKind::closure);
+    bool const known = callee.body && at < callee.parameters.size() && !is_trait_method(callee) &&
+                       callee.kind != FunctionKind::actor_method &&
+                       !(callee.owner && !callee.is_static && at == 0);
     if (argument->kind == ExprKind::closure) {
         borrowed_ = is_borrowed(call, at);
         holder_ = known ? callee.parameters[at] : nullptr;
-    } else if (argument->kind == ExprKind::local && is_borrowed(call, at)) {
+    } else if (argument->kind == ExprKind::local && (known || is_borrowed(call, at))) {
+        if (known)
+            passed_.emplace_back(as<LocalRef>(*argument).local, callee.parameters[at]);
         return use(*as<LocalRef>(*argument).local);
     }
     visit(argument);
@@ -189,11 +193,13 @@ void CaptureFinder::mark_shared_cells()
             !local->self && (changed_.contains(local) || (local->has_alias && local->mutable_));
 }
 
-/// Functions that a kept closure uses are kept with it. Later closures use earlier ones.
+/// A function is kept if a kept closure uses it, or if it is passed to a parameter that is kept.
 void CaptureFinder::find_kept()
 {
     for (bool more = true; more;) {
         more = false;
+        for (auto const& [argument, parameter] : passed_)
+            more = (kept_.contains(parameter) && kept_.insert(argument).second) || more;
         for (auto made = made_.rbegin(); made != made_.rend(); ++made) {
             Closure& closure = *made->closure;
             if (closure.kept || made->borrowed || (made->holder && !kept_.contains(made->holder)))

@@ -107,6 +107,11 @@ bool has_value(Expr const& expression)
     return type->kind != TypeKind::void_ && type->kind != TypeKind::never;
 }
 
+bool is_dropped(DroppedValue const& dropped)
+{
+    return !(dropped.local && dropped.local->used) && has_value(*dropped.value);
+}
+
 Diagnostic unused_value(Expr const& value)
 {
     bool const compares = value.kind == ExprKind::binary && as<Binary>(value).op == BinaryOp::equal;
@@ -122,15 +127,31 @@ Diagnostic unused_value(Expr const& value)
 
 } // namespace
 
+bool may_hold_error(Builtins const& builtins, TypeRef type)
+{
+    return ErrorSearch(builtins).finds_error(type);
+}
+
+std::unordered_map<Expr const*, TypeRef> dropped_generic_values(Environment const& environment)
+{
+    std::unordered_map<Expr const*, TypeRef> found;
+    for (DroppedValue const& dropped : environment.dropped_values) {
+        TypeRef const type = is_dropped(dropped) ? lost_type(*dropped.value) : nullptr;
+        if (type && type->open && !may_hold_error(environment.builtins, type))
+            found.emplace(dropped.value, type);
+    }
+    return found;
+}
+
 void warn_of_dropped_values(Environment& environment)
 {
     // The search for effects walks whole bodies, which are incomplete after an error.
     bool const is_complete = !environment.diagnostics.has_errors();
     for (DroppedValue const& dropped : environment.dropped_values) {
         Expr& value = *dropped.value;
-        if ((dropped.local && dropped.local->used) || !has_value(value))
+        if (!is_dropped(dropped))
             continue;
-        if (ErrorSearch(environment.builtins).finds_error(lost_type(value))) {
+        if (may_hold_error(environment.builtins, lost_type(value))) {
             Diagnostic problem = lost_error(dropped);
             if (environment.options.strict)
                 problem.severity = diagnostics::Severity::error;

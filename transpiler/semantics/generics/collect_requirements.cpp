@@ -1,5 +1,6 @@
 #include "semantics/generics/collect_requirements.hpp"
 
+#include "semantics/analyse/dropped_values.hpp"
 #include "semantics/program/operation_names.hpp"
 #include "semantics/program/substitute.hpp"
 #include "semantics/program/walk.hpp"
@@ -35,9 +36,11 @@ std::optional<Need> need_of_library(std::string_view cpp_name)
 /// Collects the requirements of one definition.
 class RequirementCollector final : public Visitor {
 public:
-    RequirementCollector(Environment& environment, Entity const& entity,
-                         std::vector<TypeRef> parameters)
-        : environment_(environment), made_{&entity, std::move(parameters), {}}
+    using DroppedTypes = std::unordered_map<Expr const*, TypeRef>;
+
+    RequirementCollector(Environment& environment, DroppedTypes const& dropped,
+                         Entity const& entity, std::vector<TypeRef> parameters)
+        : environment_(environment), dropped_(dropped), made_{&entity, std::move(parameters), {}}
     {
         for (TypeRef const parameter : made_.parameters)
             require_bounds(parameter, parameter->bounds);
@@ -72,6 +75,7 @@ private:
     void add_operator(BinaryOp op, TypeRef operand, Span span);
 
     Environment& environment_;
+    DroppedTypes const& dropped_;
     Definition made_;
     std::unordered_set<TypeRef> mentioned_;
 };
@@ -280,6 +284,8 @@ void RequirementCollector::visit(Expr*& slot)
             if (part.value)
                 require(need::Printable{part.format}, {part.value->type}, part.value->span);
     }
+    if (auto const lost = dropped_.find(&node); lost != dropped_.end())
+        require(need::Droppable{}, {lost->second}, node.span);
     mention(node.type, node.span);
     for_each_child(*slot, *this);
 }
@@ -330,10 +336,11 @@ Requirement instance_of(Function const& function, TypeRef owner, std::span<TypeR
 std::vector<Definition> collect_requirements(Environment& environment)
 {
     std::vector<Definition> definitions;
+    auto const dropped = dropped_generic_values(environment);
     auto const collect = [&](auto& entity, std::vector<TypeRef> parameters) {
         if (!entity.module && parameters.empty())
             return;
-        RequirementCollector collector{environment, entity, std::move(parameters)};
+        RequirementCollector collector{environment, dropped, entity, std::move(parameters)};
         collector.add(entity);
         definitions.push_back(collector.take());
     };

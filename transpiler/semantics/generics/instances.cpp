@@ -25,20 +25,21 @@ bool has_type_parameters(Requirement const& requirement)
     return std::ranges::any_of(requirement.types, [](TypeRef type) { return type->open; });
 }
 
-/// Reports at most one problem for each place, because one wrong type often breaks several rules.
+/// Reports at most one error and one warning for each place, because one wrong type often breaks
+/// several rules.
 class OncePerPlace {
 public:
     explicit OncePerPlace(Environment& environment) : environment_(environment) {}
 
     void report(Diagnostic problem)
     {
-        if (places_.emplace(problem.span.file, problem.span.begin).second)
+        if (places_.emplace(problem.span.file, problem.span.begin, problem.severity).second)
             environment_.report(std::move(problem));
     }
 
 private:
     Environment& environment_;
-    std::set<std::pair<std::uint32_t, std::uint32_t>> places_;
+    std::set<std::tuple<std::uint32_t, std::uint32_t, diagnostics::Severity>> places_;
 };
 
 class InstanceCheck {

@@ -36,6 +36,8 @@ struct JsonEncodable {};
 struct JsonDecodable {};
 /// The type is on the error side of a `T ! E`.
 struct ErrorType {};
+/// A value of the type is dropped, so it should not hold an error.
+struct Droppable {};
 /// The first type implements the second, a trait.
 struct Bound {
     std::string_view required_by;
@@ -59,10 +61,11 @@ struct UnchangedReceiver {
 
 } // namespace need
 
-using Need = std::variant<need::ZeroValue, need::Sendable, need::Storable, need::FitsLiteral,
-                          need::IntegerOperand, need::Printable, need::JsonEncodable,
-                          need::JsonDecodable, need::ErrorType, need::Bound, need::TraitObject,
-                          need::TraitMethod, need::Instance, need::UnchangedReceiver>;
+using Need =
+    std::variant<need::ZeroValue, need::Sendable, need::Storable, need::FitsLiteral,
+                 need::IntegerOperand, need::Printable, need::JsonEncodable, need::JsonDecodable,
+                 need::ErrorType, need::Droppable, need::Bound, need::TraitObject,
+                 need::TraitMethod, need::Instance, need::UnchangedReceiver>;
 
 struct Requirement {
     Need need;

@@ -1,5 +1,6 @@
 #include "semantics/generics/requirement_rules.hpp"
 
+#include "semantics/analyse/dropped_values.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/environment/dynamic_methods.hpp"
 #include "semantics/environment/zero_value.hpp"
@@ -21,12 +22,14 @@ class TypeRules {
 public:
     using Problem = std::optional<Diagnostic>;
 
-    TypeRules(TypeTable& types, TypeRef type, Span span) : types_(types), type_(type), span_(span)
+    TypeRules(Environment& environment, TypeRef type, Span span)
+        : environment_(environment), type_(type), span_(span)
     {}
 
     Problem operator()(need::ZeroValue const& need) const
     {
-        Problem found = because(why_no_zero_value(types_, type_), Code::S2002, "has no zero value");
+        Problem found =
+            because(why_no_zero_value(environment_.types, type_), Code::S2002, "has no zero value");
         if (!found)
             return found;
         std::erase(found->notes, found->message);
@@ -65,13 +68,13 @@ public:
 
     Problem operator()(need::JsonEncodable) const
     {
-        return because(why_not_json_encodable(types_, type_), Code::S2030,
+        return because(why_not_json_encodable(environment_.types, type_), Code::S2030,
                        "cannot be written as JSON");
     }
 
     Problem operator()(need::JsonDecodable) const
     {
-        return because(why_not_json_decodable(types_, type_), Code::S2030,
+        return because(why_not_json_decodable(environment_.types, type_), Code::S2030,
                        "cannot be read from JSON");
     }
 
@@ -82,6 +85,17 @@ public:
         return problem(Code::S2001, fmt::format("`{}` is not an error type", name()))
             .note("the second type of a result must be an error type")
             .suggest("declare one with `error Name { … }`");
+    }
+
+    Problem operator()(need::Droppable) const
+    {
+        if (!may_hold_error(environment_.builtins, type_))
+            return std::nullopt;
+        Diagnostic found =
+            problem(Code::W0008, fmt::format("a `{}` is dropped, so its error is ignored", name()));
+        if (environment_.options.strict)
+            found.severity = diagnostics::Severity::error;
+        return found.suggest("handle the error first, or write `_ = …` where the value is dropped");
     }
 
     template <class Other> Problem operator()(Other const&) const { return std::nullopt; }
@@ -106,7 +120,7 @@ private:
         return problem(code, fmt::format("`{}` {}", name(), lack)).note(std::move(*reason));
     }
 
-    TypeTable& types_;
+    Environment& environment_;
     TypeRef type_;
     Span span_;
 };
@@ -257,7 +271,7 @@ private:
 
 std::optional<Diagnostic> check_types(Environment& environment, Requirement const& requirement)
 {
-    return std::visit(TypeRules{environment.types, requirement.types[0], requirement.span},
+    return std::visit(TypeRules{environment, requirement.types[0], requirement.span},
                       requirement.need);
 }
 

@@ -58,7 +58,7 @@ using do_or_braces =
 // ---------- blocks ----------
 
 struct block_parameter
-    : node<K::closure_parameter, single_pattern, opt<tok<T::colon>, simple_type>> {};
+    : node<K::closure_parameter, single_pattern, opt<tok<T::colon>, closure_parameter_type>> {};
 struct block_parameters
     : node<K::closure_parameters,
            sor<tok<T::bar_bar>, seq<tok<T::bar>, opt<comma_list<block_parameter>>,

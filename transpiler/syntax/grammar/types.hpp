@@ -33,7 +33,10 @@ struct type_of_errors : sor<type_sum, at<tok<T::keyword_do, T::brace_open, T::eq
 struct type
     : node<K::type,
            nested<sor<seq<type_bang, type_sum>, seq<type_sum, opt<type_bang, type_of_errors>>>>> {};
-/// A type without `|` and `!`, as in `|x: i64| e`.
+/// A type without `|`, as in `|x: i64 ! E| e`.
+struct closure_parameter_type : node<K::type, nested<type_postfix, opt<type_bang, type_postfix>>> {
+};
+/// A type without `|` and `!`, as in `x as i64`.
 struct simple_type : node<K::type, nested<type_postfix>> {};
 /// A single primary, as what `*`, `&` and `[]` apply to.
 struct inner_type : node<K::type, nested<type_primary>> {};

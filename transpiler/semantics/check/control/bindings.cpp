@@ -66,7 +66,7 @@ Stmt* Statements::let(ast::Let const& syntax)
         return made;
     TypeRef const declared = syntax.type ? types().read(syntax.type) : nullptr;
     Expr* value = declared ? check_as(syntax.value, declared) : check(syntax.value);
-    if (resolve(declared ? declared : value->type)->kind == TypeKind::void_)
+    if (!declared && resolve(value->type)->kind == TypeKind::void_)
         value = fail(nothing_to_bind(*value, syntax.value->span));
     TypeRef const type = declared ? declared : value->type;
     auto* made = statement_node<Let>(StmtKind::let, syntax.span);

@@ -22,7 +22,6 @@ public:
 
 private:
     TypeRef optional(TypeRef type);
-    Expr* propagated(Expr* operand, Span span);
     Expr* chain(Expr* option, Span base, Span span, std::function<Expr*(Expr*)> const& rest);
 };
 

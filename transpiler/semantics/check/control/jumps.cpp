@@ -117,7 +117,27 @@ Expr* Jumps::return_(ast::Jump const& expression)
         made->value = value;
         return made;
     }
+    ast::ExprKind const kind = ast::without_parentheses(expression.value)->kind;
+    bool const has_branches =
+        kind == ast::ExprKind::if_ || kind == ast::ExprKind::match || kind == ast::ExprKind::block;
+    if (has_branches && parts_.statements.want_of_body(result) == Want::outcome)
+        return return_outcome(expression, *made);
     made->value = parts_.contracts.promised(check_as(expression.value, frame.result));
+    return made;
+}
+
+/// Treats the operand of `return` like the last expression of the `void ! E` body: a branch that
+/// ends with an error fails, and any other succeeds.
+Expr* Jumps::return_outcome(ast::Jump const& expression, Jump& success)
+{
+    Expr* const branches = parts_.statements.as_statement(expression.value, Want::outcome,
+                                                          DroppedValue::Place::statement);
+    if (resolve(branches->type)->kind == TypeKind::never)
+        return branches;
+    success.value = nothing_returned(expression.span, body_.frames.back()->result);
+    auto* made = node<Block>(ExprKind::block, expression.span, scalar(TypeKind::never));
+    made->statements =
+        list(std::vector{wrap(branches), wrap(parts_.contracts.promised_jump(&success))});
     return made;
 }
 

@@ -20,6 +20,7 @@ public:
     Expr* fail_(ast::Jump const& expression);
 
 private:
+    Expr* return_outcome(ast::Jump const& expression, Jump& success);
     Expr* return_(ast::Jump const& expression);
 };
 

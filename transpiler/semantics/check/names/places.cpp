@@ -33,8 +33,17 @@ Local* Places::root_local(Expr* place, bool& through_list) const
     }
 }
 
+/// Returns whether the place is in an element of a view, so that it belongs to no variable here.
+bool Places::is_behind_view(Expr const& place) const
+{
+    Expr const* const whole = whole_of(place);
+    return whole && (resolve(whole->type)->kind == TypeKind::slice || is_behind_view(*whole));
+}
+
 void Places::require_place(Expr* receiver, ast::Name method, Span span)
 {
+    if (is_behind_view(*receiver))
+        return;
     bool through_list = false;
     if (Local* local = root_local(receiver, through_list)) {
         changes_local(environment_, *local, changed_self(*local), method.text, receiver->span);
@@ -69,9 +78,10 @@ Function* Places::changed_self(Local const& local) const
 void Places::note_receiver(Function const& method, Expr* receiver)
 {
     bool through_list = false;
-    Local* const local = method.owner && method.kind == FunctionKind::method
-                             ? root_local(receiver, through_list)
-                             : nullptr;
+    Local* const local =
+        method.owner && method.kind == FunctionKind::method && !is_behind_view(*receiver)
+            ? root_local(receiver, through_list)
+            : nullptr;
     if (local)
         environment_.receiver_uses.push_back(
             {&method, local, changed_self(*local), receiver->span});

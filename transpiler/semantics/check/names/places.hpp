@@ -28,6 +28,7 @@ public:
     Stmt* let_reference(ast::Let const& syntax);
 
 private:
+    bool is_behind_view(Expr const& place) const;
     Function* changed_self(Local const& local) const;
     Expr* referenced_place(ast::Expr const* written, TypeRef type);
 };
