@@ -128,17 +128,17 @@ struct Area {
     virtual ~Area() = default;
     virtual std::int32_t area_() = 0;
     virtual std::int32_t twice_() = 0;
+
+    static std::int32_t area(janus::Dyn<Area> const& self)
+    {
+        return self->area_();
+    }
+
+    static std::int32_t twice(janus::Dyn<Area> const& self)
+    {
+        return self->twice_();
+    }
 };
-
-inline std::int32_t area(janus::Dyn<Area> const& self)
-{
-    return self->area_();
-}
-
-inline std::int32_t twice(janus::Dyn<Area> const& self)
-{
-    return self->twice_();
-}
 
 }  // namespace language
 

@@ -143,6 +143,9 @@ void Body::let(Stmt& statement)
         cpp::Stmt zero = cpp::declare(type, name);
         zero.braced = type.starts_with("janus::") && !is_numeric(local.type);
         add(std::move(zero));
+    } else if (local.type->kind == TypeKind::void_) {
+        into(*made.value, Target{});
+        add(cpp::declare(type, name));
     } else if (made.value->type->kind == TypeKind::never && !is_void(local.type)) {
         // The code behind it is never reached, but uses the name.
         cpp::Expr nothing = value(*made.value);

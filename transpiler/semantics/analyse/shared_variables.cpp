@@ -18,14 +18,15 @@ namespace janus::semantics {
 namespace {
 
 /// Whether a value of this type may lead to variables of who made it. A type parameter does so if
-/// any type that it stands for does.
+/// any type that it stands for does, and a library does not know these types.
 bool leads_elsewhere(Program& program, TypeRef type)
 {
     auto const rule = [&](ValuePart part) -> PartVerdict {
         TypeKind const kind = part.type->kind;
-        bool leads = kind == TypeKind::function || kind == TypeKind::slice ||
-                     kind == TypeKind::reference || kind == TypeKind::dyn ||
-                     is_library_type(part.type, {"Iter"});
+        bool leads =
+            kind == TypeKind::function || kind == TypeKind::slice || kind == TypeKind::reference ||
+            kind == TypeKind::dyn || is_library_type(part.type, {"Iter"}) ||
+            (kind == TypeKind::parameter && !is_any_number(part.type) && !program.is_whole());
         for (auto [found, end] = program.type_arguments.equal_range(part.type); found != end;
              ++found)
             leads = leads || leads_elsewhere(program, found->second);

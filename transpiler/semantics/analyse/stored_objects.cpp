@@ -46,7 +46,9 @@ bool is_literal_of_parts(Expr const& value)
 
 class StoreFinder final : public Visitor {
 public:
-    explicit StoreFinder(std::unordered_set<Trait const*> traits) : traits_(std::move(traits)) {}
+    StoreFinder(Program const& program, std::unordered_set<Trait const*> traits)
+        : program_(program), traits_(std::move(traits))
+    {}
 
     using Visitor::visit;
     void visit(Expr*& slot) override
@@ -95,7 +97,8 @@ private:
             store(value);
     }
 
-    /// Generic code does not know that what it stores holds objects, so its callers copy them.
+    /// The library, and a module that is translated on its own, do not know that the value they
+    /// store holds objects, so the caller copies them.
     void visit_call(Call const& call)
     {
         Function const& callee = *call.function;
@@ -118,10 +121,14 @@ private:
             return part->kind == TypeKind::dyn && traits_.contains(part->trait);
         };
         return any_part(type, [&](TypeRef part) {
-            return is_changeable(part) || std::ranges::any_of(part->bounds, is_changeable);
+            auto const [first, end] = program_.type_arguments.equal_range(part);
+            return is_changeable(part) || std::ranges::any_of(part->bounds, is_changeable) ||
+                   std::any_of(first, end,
+                               [&](auto const& use) { return holds_objects(use.second); });
         });
     }
 
+    Program const& program_;
     std::unordered_set<Trait const*> traits_;
 };
 
@@ -133,7 +140,7 @@ void find_stored_objects(Program& program)
         return;
     ChangeableTraitFinder traits;
     for_each_root(program, traits);
-    StoreFinder finder{std::move(traits.found)};
+    StoreFinder finder{program, std::move(traits.found)};
     for_each_root(program, finder);
     for (Global& global : program.globals)
         finder.store(global.initial);

@@ -84,7 +84,7 @@ public:
             return std::nullopt;
         return problem(Code::S2001, fmt::format("`{}` is not an error type", name()))
             .note("the second type of a result must be an error type")
-            .suggest("declare one with `error Name { … }`");
+            .suggest("declare one with `error Name { … }`, or use `Error.any_name()`");
     }
 
     Problem operator()(need::Droppable) const
