@@ -274,6 +274,24 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    names.sorted()\n"
      "    println(names)\n"
      "end\n"},
+    {Code::W0025,
+     "The statement follows a `return`, `fail`, `break` or `continue` in the same block. The "
+     "value\n"
+     "of a `return` must start on the line of the `return`.",
+     "func main() do\n"
+     "    return\n"
+     "    println(\"done\")\n"
+     "end\n"},
+    {Code::W0026,
+     "A `let` or `var` holds a copy. Changing it does not change the value that it was copied "
+     "from,\n"
+     "and nothing reads the copy afterwards.",
+     "func main() do\n"
+     "    var grid = [[0]]\n"
+     "    var row = grid[0]\n"
+     "    row.push(1)\n"
+     "    println(grid)\n"
+     "end\n"},
     {Code::C0001, "Janus has this, but this version of janusc does not.", ""},
     {Code::C0002, "A fault of janusc itself. Please report it with the source that caused it.", ""},
     {Code::C0003,

@@ -18,6 +18,7 @@
 #include "semantics/analyse/suspension.hpp"
 #include "semantics/analyse/task_sharing.hpp"
 #include "semantics/analyse/unchanged_state.hpp"
+#include "semantics/analyse/unread_results.hpp"
 #include "semantics/check/actors/actors.hpp"
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/check/default_values.hpp"
@@ -344,6 +345,7 @@ std::unique_ptr<Program> Analysis::run()
     check_definitions(environment_);
     if (environment_.diagnostics.has_errors())
         return std::move(program_);
+    warn_of_unread_results(environment_);
     refuse_growing_types(*program_, environment_.diagnostics);
     order_globals(environment_);
     find_recursive_types(*program_, environment_.diagnostics);

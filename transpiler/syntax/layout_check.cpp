@@ -201,6 +201,38 @@ private:
                        .suggest(fmt::format("move `{}` to the end of the line above, or align the "
                                             "two statements",
                                             file_.text(span(line.token)))));
+        else if (auto const opener = blockless_opener(previous.token, line.token))
+            report(
+                Diagnostic(Code::P0031, span(line.token),
+                           fmt::format("this line is indented as a part of the `{}` above, "
+                                       "which ends with its line",
+                                       file_.text(span(*opener))))
+                    .suggest(list_.kinds[*opener] == T::keyword_return
+                                 ? "start the value on the line of the `return`"
+                                 : "put the lines into `do … end`, or align the two statements"));
+    }
+
+    /// Returns the token that gives the statement between two line starts a body or a value
+    /// without a block, which a reader could take to go on below: `catch |e| log(e)`, for example.
+    [[nodiscard]] std::optional<std::uint32_t> blockless_opener(std::uint32_t first,
+                                                                std::uint32_t next) const
+    {
+        std::optional<std::uint32_t> found;
+        int depth = 0;
+        for (std::uint32_t token = first; token < next; ++token) {
+            T const kind = list_.kinds[token];
+            depth += kind == T::paren_open || kind == T::square_open;
+            depth -= kind == T::paren_close || kind == T::square_close;
+            bool const starts_closure = (kind == T::bar || kind == T::bar_bar) && token > first &&
+                                        list_.kinds[token - 1] == T::equal;
+            bool const lacks_value = kind == T::keyword_return && token + 2 == next;
+            if (is_closer(token) && depth == 0)
+                found.reset();
+            else if (depth == 0 && (kind == T::keyword_catch || kind == T::keyword_defer ||
+                                    starts_closure || lacks_value))
+                found = token;
+        }
+        return found;
     }
 
     void close(BlockLayout const& block, std::uint32_t closer)

@@ -10,10 +10,15 @@ namespace janus::lowering {
 
 using namespace semantics;
 
+static bool is_captured_by_reference(Closure const& closure, Local const& local)
+{
+    return local.reference || (local.self && closure.borrows_self);
+}
+
 /// A scalar constant may be used without being captured; clang objects if it is captured plainly.
 static std::string capture_text(Closure const& closure, Local const& local, std::string const& name)
 {
-    if (local.self && closure.borrows_self)
+    if (is_captured_by_reference(closure, local))
         return "&" + name;
     TypeRef const type = local.type;
     bool const scalar = is_integer(type) || type->kind == TypeKind::boolean ||
@@ -192,9 +197,9 @@ static std::string handed_type(ModuleContext const& module, Closure const& writt
                                Local const& local)
 {
     std::string const type = module.spell(local.type);
-    return local.shared_cell                    ? "std::shared_ptr<" + type + ">"
-           : local.self && written.borrows_self ? type + "&"
-                                                : type;
+    return local.shared_cell                          ? "std::shared_ptr<" + type + ">"
+           : is_captured_by_reference(written, local) ? type + "&"
+                                                      : type;
 }
 
 /// A closure that waits must not live in the lambda it captures with: its frame may outlive that

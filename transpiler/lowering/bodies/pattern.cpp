@@ -192,17 +192,22 @@ void Body::test_list(ListPattern& pattern, cpp::Expr const& subject, Bindings& b
 
 void Body::test_bits(BitsPattern const& pattern, cpp::Expr const& subject, Bindings& bindings)
 {
+    std::size_t total = 0;
+    for (BitsPart const& part : pattern.parts)
+        total += static_cast<std::size_t>(part.width);
+    std::size_t const bytes = total / 8;
+    append(bindings.conditions, cpp::binary(pattern.has_rest ? ">=" : "==",
+                                            cpp::method(subject, "len", {}), number(bytes)));
     std::size_t first = 0;
     for (BitsPart const& part : pattern.parts) {
         auto const width = static_cast<std::size_t>(part.width);
-        if (part.local)
-            bindings.locals.emplace_back(
-                part.local, cpp::method(subject, "bits", {number(first), number(width)}));
+        cpp::Expr bits = cpp::method(subject, "bits", {number(first), number(width)});
+        if (part.constant)
+            append(bindings.conditions, cpp::binary("==", bits, value(*part.constant, use_pass)));
+        else if (part.local)
+            bindings.locals.emplace_back(part.local, std::move(bits));
         first += width;
     }
-    std::size_t const bytes = first / 8;
-    append(bindings.conditions, cpp::binary(pattern.has_rest ? ">=" : "==",
-                                            cpp::method(subject, "len", {}), number(bytes)));
     if (pattern.rest)
         bindings.locals.emplace_back(pattern.rest, cpp::method(subject, "slice", {number(bytes)}));
 }

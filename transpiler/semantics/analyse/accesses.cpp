@@ -145,6 +145,12 @@ void Recorder::add_argument(Expr const& call, Expr const& argument)
                argument.type->kind == TypeKind::slice) {
         PathStep const element{PathStep::Kind::view, argument.type->arguments[0]};
         add_through(argument, {&element, 1}, Access::Kind::write);
+    } else if (call.kind == ExprKind::call_value &&
+               std::ranges::count(as<CallValue>(call).written_through, at) != 0) {
+        bool const is_slice = argument.type->kind == TypeKind::slice;
+        PathStep const part{PathStep::Kind::view,
+                            is_slice ? argument.type->arguments[0] : argument.type};
+        add_through(argument, {&part, 1}, Access::Kind::write);
     }
     if (std::ranges::count(changed_arguments(call), &argument) == 0)
         return;
@@ -258,13 +264,19 @@ void AccessCollector::visit(Expr*& slot)
     read(*slot, operands_);
 }
 
-/// Making a closure copies the `self` that it uses. Its body runs later.
+/// Making a closure copies the `self` that it uses. Its body runs later, but what it does to a
+/// `&mut` parameter happens before the function that makes it returns.
 void AccessCollector::visit_closure(Closure const& closure)
 {
-    for (Access const& access : closure.function->accesses.places)
-        if (Local* const local = access.path.local; local && local->self)
+    Accesses const later = accesses_beyond_parameters(*closure.function);
+    for (Access const& access : later.places) {
+        Local* const local = access.path.local;
+        if (local && local->self)
             recorder.add({local, nullptr, local->type, {}},
                          closure.borrows_self ? Access::Kind::count : Access::Kind::copy);
+        else if (local && local->reference)
+            recorder.add(access.path, access.kind);
+    }
 }
 
 void AccessCollector::visit_call(Call& call)
@@ -401,6 +413,15 @@ Accesses accesses_beyond_parameters(Function const& function)
         return std::ranges::count(function.parameters, access.path.local) != 0;
     });
     return beyond;
+}
+
+bool writes_through(Function const& function, std::size_t parameter)
+{
+    return parameter < function.parameters.size() &&
+           std::ranges::any_of(function.accesses.places, [&](Access const& access) {
+               return access.kind == Access::Kind::write &&
+                      access.path.local == function.parameters[parameter];
+           });
 }
 
 std::vector<Local*> written_locals(Accesses const& accesses)

@@ -25,6 +25,9 @@ Accesses accesses_of_body(Function const& function);
 /// Returns `Function::accesses` without the accesses through the function's parameters.
 Accesses accesses_beyond_parameters(Function const& function);
 
+/// Returns whether the function may write through its parameter at this position.
+bool writes_through(Function const& function, std::size_t parameter);
+
 /// Returns the locals whose own storage the accesses change.
 std::vector<Local*> written_locals(Accesses const& accesses);
 

@@ -4,6 +4,8 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <unordered_map>
 #include <unordered_set>
@@ -32,6 +34,7 @@ public:
     void mark_shared_cells();
     void find_kept();
     void borrow_self();
+    void refuse_kept_references();
 
 private:
     /// One closure that the walk is inside of.
@@ -55,7 +58,6 @@ private:
 
     Program& program_;
     diagnostics::Diagnostics& diagnostics_;
-    std::unordered_set<Local const*> reported_;
     std::vector<Frame> frames_;
     std::unordered_map<Local const*, std::size_t>
         owners_; // how many closures deep, if any, it was bound
@@ -80,13 +82,6 @@ void CaptureFinder::use(Local& local)
         if (frame.itself == &local)
             return;
         captured_.insert(&local);
-        if (local.reference && reported_.insert(&local).second)
-            diagnostics_.add(diagnostics::Diagnostic{diagnostics::Code::S6001, local.span,
-                                                     "a closure uses `" + std::string(local.name) +
-                                                         "`, which is a `&mut` reference"}
-                                 .note("the closure may live longer than what was lent")
-                                 .suggest("copy the value into a `var`, let the closure use that, "
-                                          "and write it back"));
         auto& captures = frame.captures;
         if (std::find(captures.begin(), captures.end(), &local) == captures.end())
             captures.push_back(&local);
@@ -189,8 +184,8 @@ void CaptureFinder::visit(Stmt*& slot)
 void CaptureFinder::mark_shared_cells()
 {
     for (Local* local : captured_)
-        local->shared_cell =
-            !local->self && (changed_.contains(local) || (local->has_alias && local->mutable_));
+        local->shared_cell = !local->self && !local->reference &&
+                             (changed_.contains(local) || (local->has_alias && local->mutable_));
 }
 
 /// A function is kept if a kept closure uses it, or if it is passed to a parameter that is kept.
@@ -231,6 +226,23 @@ void CaptureFinder::borrow_self()
     }
 }
 
+/// A closure refers to a `&mut` parameter, so it must end before its function does.
+void CaptureFinder::refuse_kept_references()
+{
+    std::unordered_set<Local const*> reported;
+    for (Made const& made : made_)
+        for (Local const* local : made.closure->captures)
+            if (local->reference && (made.closure->kept || local->stands_for) &&
+                reported.insert(local).second)
+                diagnostics_.add(diagnostics::Diagnostic{
+                    diagnostics::Code::S6001, local->span,
+                    fmt::format("a closure uses `{}`, which is a `&mut` reference", local->name)}
+                                     .note("the closure may live longer than what was lent")
+                                     .suggest(
+                                         "copy the value into a `var`, let the closure use that, "
+                                         "and write it back"));
+}
+
 } // namespace
 
 bool is_borrowed(Call const& call, std::size_t at)
@@ -255,6 +267,7 @@ void find_captures(Program& program, diagnostics::Diagnostics& diagnostics)
     finder.mark_shared_cells();
     finder.find_kept();
     finder.borrow_self();
+    finder.refuse_kept_references();
 }
 
 } // namespace janus::semantics

@@ -27,6 +27,10 @@ public:
             slot->kind == ExprKind::call ? as<Call>(*slot).function : named_function(*slot);
         if (named && current_)
             dependents[named].push_back(current_);
+        if (slot->kind == ExprKind::closure || slot->kind == ExprKind::function_reference)
+            values.emplace(slot->type, named);
+        if (slot->kind == ExprKind::call_value)
+            value_calls.push_back(&as<CallValue>(*slot));
         if (Expr const* const viewed = viewed_by(*slot))
             views.push_back({slot->type, viewed});
         for_each_child(*slot, *this);
@@ -57,6 +61,8 @@ public:
     };
     std::vector<View> views;
     std::vector<Function*> functions;
+    std::unordered_multimap<TypeRef, Function const*> values; // by their function type
+    std::vector<CallValue*> value_calls;
     std::unordered_map<Function const*, std::vector<Function*>> dependents;
 
 private:
@@ -107,9 +113,32 @@ Implementations link_trait_methods(Program& program, DependencyFinder& graph)
     return found;
 }
 
-void summarise(Program& program, DependencyFinder& graph)
+/// Updates `CallValue::written_through` from the summaries. Returns whether any call has changed.
+bool mark_written_arguments(Program& program, DependencyFinder const& graph)
 {
-    Implementations implementations = link_trait_methods(program, graph);
+    bool has_changed = false;
+    for (CallValue* call : graph.value_calls) {
+        auto const [first, end] = graph.values.equal_range(call->callee->type);
+        std::vector<std::size_t> written;
+        for (std::size_t at = 0; at < call->arguments.size(); ++at) {
+            TypeKind const kind = call->arguments[at]->type->kind;
+            auto const writes = [at](auto const& value) {
+                return writes_through(*value.second, at);
+            };
+            if ((kind == TypeKind::slice || kind == TypeKind::dyn) &&
+                std::any_of(first, end, writes))
+                written.push_back(at);
+        }
+        if (written.size() != call->written_through.size()) {
+            call->written_through = program.arena->list(written);
+            has_changed = true;
+        }
+    }
+    return has_changed;
+}
+
+void summarise(DependencyFinder& graph, Implementations& implementations)
+{
     std::deque<Function*> open(graph.functions.begin(), graph.functions.end());
     std::unordered_set<Function const*> queued(open.begin(), open.end());
     while (!open.empty()) {
@@ -201,7 +230,7 @@ private:
         std::erase_if(own.places, [&](Access const& access) {
             Local const* const local = access.path.local;
             return local && local->kind <= LocalKind::parameter && !local->shared_cell &&
-                   !(local->self && borrows_self);
+                   !local->reference && !(local->self && borrows_self);
         });
         found.add(own);
         has_waiting = has_waiting || function.suspends;
@@ -240,7 +269,10 @@ void find_function_accesses(Program& program)
 {
     DependencyFinder graph;
     for_each_root(program, graph);
-    summarise(program, graph);
+    Implementations implementations = link_trait_methods(program, graph);
+    do
+        summarise(graph, implementations);
+    while (mark_written_arguments(program, graph));
     for (Trait& trait : program.traits)
         trait.changes_objects = std::ranges::any_of(dynamic_methods(trait), changes_object);
     for (auto const& [type, viewed, is_reference] : graph.views) {

@@ -1,6 +1,7 @@
 #include "semantics/analyse/lost_writes.hpp"
 
 #include "semantics/analyse/accesses.hpp"
+#include "semantics/analyse/overlap.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 
@@ -50,11 +51,67 @@ Expr const* copied_object(Expr const* value, bool is_converted = false)
     }
 }
 
-bool writes_through(Function const& function, Local const* parameter)
+/// Finds a place that a function returns as a view or a `&dyn`, but of which it can only return a
+/// copy: `self.clicks` in `func counter(self) -> &dyn Counter`.
+class ReturnedCopy final : public Visitor {
+public:
+    static Expr const* of(Function& function)
+    {
+        ReturnedCopy search;
+        if (function.body) {
+            search.check(function.body);
+            search.visit(function.body);
+        }
+        return search.found_;
+    }
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::return_)
+            check(as<Jump>(*slot).value);
+        if (slot->kind != ExprKind::closure)
+            for_each_child(*slot, *this);
+    }
+
+private:
+    void check(Expr const* value)
+    {
+        while (value && value->kind == ExprKind::block)
+            value = as<Block>(*value).value;
+        Expr const* const viewed = value ? viewed_by(*value) : nullptr;
+        bool const views_copy =
+            viewed && viewed->type->kind != TypeKind::slice && !is_changeable(*viewed);
+        Expr const* const copied = views_copy ? viewed : copied_object(value);
+        std::optional<Path> const path = copied ? path_of(*copied) : std::nullopt;
+        if (path && (!path->local || path->local->kind != LocalKind::variable))
+            found_ = copied;
+    }
+
+    Expr const* found_ = nullptr;
+};
+
+/// Returns whether the value is a copy of something that is stored elsewhere and keeps its name.
+bool is_copy_of_place(Expr const& value)
 {
-    return std::ranges::any_of(function.accesses.places, [&](Access const& access) {
-        return access.kind == Access::Kind::write && access.path.local == parameter;
-    });
+    switch (value.kind) {
+    case ExprKind::slice:
+        return value.type->kind != TypeKind::slice && is_copy_of_place(*as<Slice>(value).base);
+    case ExprKind::convert:
+        return is_copy_of_place(*as<Convert>(value).operand);
+    case ExprKind::coalesce:
+        return is_copy_of_place(*as<Coalesce>(value).operand);
+    case ExprKind::propagate:
+        return is_copy_of_place(*as<Propagate>(value).operand);
+    case ExprKind::call: {
+        Function const& callee = *as<Call>(value).function;
+        return callee.kind == FunctionKind::builtin &&
+               (callee.name.starts_with("get") || is_unwrap(callee)) && callee.owner &&
+               is_copy_of_place(*as<Call>(value).arguments[0]);
+    }
+    default:
+        return path_of(value).has_value();
+    }
 }
 
 class LostWriteFinder final : public Visitor {
@@ -67,7 +124,8 @@ public:
     void visit_function(Function& function) override;
     void bind(Local& local) override { origins_.emplace(&local, origin_); }
 
-    /// Reports the writes into a function's or pattern's own copy that nothing reads afterwards.
+    /// Reports the writes into a named copy that nothing reads afterwards. It is only a warning if
+    /// a `let` or `var` made the copy, because the program then asked for one.
     void report_unread();
 
 private:
@@ -80,6 +138,7 @@ private:
     };
 
     void check_call(Expr const& call);
+    void check_returned_copy(Call const& getter);
     void check_copied_objects(Call const& call);
     void check_writes(Accesses const& accesses, Span span, bool is_through_view);
     bool check_write(Path const& path, Span span, bool is_through_view);
@@ -90,6 +149,8 @@ private:
     std::unordered_map<Local const*, Origin> origins_;
     std::unordered_map<Local const*, std::uint32_t> last_reads_; // offsets in the source
     std::vector<OwnWrite> own_writes_;
+    std::unordered_set<Local const*> copies_; // a `let` or `var` that starts as a copy of a place
+    bool is_deferred_ = false;                // The code runs at the end of its block.
     std::unordered_set<Expr const*> lent_;    // arguments that may stand for the caller's object
     Local const* assigned_ = nullptr;         // the variable that the current statement changes
     std::optional<std::uint32_t> outer_loop_; // offset of the outermost loop around the code
@@ -120,6 +181,8 @@ bool LostWriteFinder::check_write(Path const& path, Span span, bool is_through_v
         return true;
     }
     Local const* const local = path.local;
+    if (copies_.contains(local))
+        own_writes_.push_back({local, span, outer_loop_.value_or(span.begin)});
     if (local->mutable_)
         return false;
     if (local->name.empty()) {
@@ -175,9 +238,23 @@ void LostWriteFinder::check_call(Expr const& call)
                 check_writes({{{*path, Access::Kind::write}}}, argument->span, false);
         } else if (argument->type->kind == TypeKind::slice ||
                    argument->type->kind == TypeKind::dyn) {
-            check_writes(accesses_through(call, *argument), argument->span, true);
+            Accesses const accesses = accesses_through(call, *argument);
+            check_writes(accesses, argument->span, true);
+            if (argument->kind == ExprKind::call && call.type->kind == TypeKind::void_ &&
+                std::ranges::count(accesses.places, Access::Kind::write, &Access::kind) != 0)
+                check_returned_copy(as<Call>(*argument));
         }
     }
+}
+
+void LostWriteFinder::check_returned_copy(Call const& getter)
+{
+    if (Expr const* const copied = ReturnedCopy::of(*getter.function))
+        diagnostics_.add(Diagnostic{
+            Code::S0004, getter.span,
+            fmt::format("this would change the copy that `{}` returns", getter.function->name)}
+                             .at(copied->span, "copied here")
+                             .suggest("change the original through its own name"));
 }
 
 void LostWriteFinder::check_copied_objects(Call const& call)
@@ -185,7 +262,7 @@ void LostWriteFinder::check_copied_objects(Call const& call)
     Function const& callee = *call.function;
     for (std::size_t at = 0; at < call.arguments.size() && at < callee.parameters.size(); ++at)
         if (Expr const* const copied = copied_object(call.arguments[at]);
-            copied && writes_through(callee, callee.parameters[at]))
+            copied && writes_through(callee, at))
             report(copied->span, fmt::format("`{}` would change a copy of this value", callee.name),
                    "pass the variable itself to a parameter of the type `&dyn`", nullptr);
 }
@@ -194,7 +271,7 @@ void LostWriteFinder::visit(Expr*& slot)
 {
     if (slot->kind == ExprKind::local && as<LocalRef>(*slot).local != assigned_) {
         std::uint32_t& last = last_reads_[as<LocalRef>(*slot).local];
-        last = std::max(last, slot->span.begin + 1);
+        last = is_deferred_ ? UINT32_MAX : std::max(last, slot->span.begin + 1);
     }
     if (slot->kind == ExprKind::call_value)
         check_call(*slot);
@@ -228,13 +305,19 @@ void LostWriteFinder::visit(Stmt*& slot)
         auto const& assignment = as<Assign>(*slot);
         if (std::optional<Path> const path = path_of(*assignment.target)) {
             bool const is_through_view = path->has(PathStep::Kind::view);
+            if (path->steps.empty())
+                copies_.erase(path->local);
             check_writes(is_through_view ? accesses_during(assignment)
                                          : Accesses{{{*path, Access::Kind::write}}},
                          assignment.target->span, is_through_view);
         }
         assigned_ = changed_local(*assignment.target);
     } else if (slot->kind == StmtKind::let && as<Let>(*slot).local) {
-        origins_.emplace(as<Let>(*slot).local, Origin::let);
+        auto const& [local, value] = std::pair{as<Let>(*slot).local, as<Let>(*slot).value};
+        origins_.emplace(local, Origin::let);
+        if (value && !local->name.empty() && !local->reference && !local->shared_cell &&
+            !local->has_alias && is_copy_of_place(*value))
+            copies_.insert(local);
     } else if (slot->kind == StmtKind::let && as<Let>(*slot).pattern) {
         Origin const outer = std::exchange(origin_, Origin::let);
         for_each_child(*as<Let>(*slot).pattern, *this);
@@ -246,7 +329,10 @@ void LostWriteFinder::visit(Stmt*& slot)
     }
     if (!outer_loop_ && (slot->kind == StmtKind::for_ || slot->kind == StmtKind::while_))
         outer_loop_ = slot->span.begin;
+    bool const outer_deferred =
+        std::exchange(is_deferred_, is_deferred_ || slot->kind == StmtKind::defer);
     for_each_child(*slot, *this);
+    is_deferred_ = outer_deferred;
     assigned_ = outer_assigned;
     outer_loop_ = outer_loop;
 }
@@ -262,13 +348,21 @@ void LostWriteFinder::visit_function(Function& function)
 
 void LostWriteFinder::report_unread()
 {
-    for (auto const& [local, span, noticed_from] : own_writes_)
-        if (last_reads_[local] <= noticed_from)
-            report(span,
-                   fmt::format("this changes only the copy `{}`, which is not read afterwards",
-                               local->name),
+    for (auto const& [local, span, noticed_from] : own_writes_) {
+        if (last_reads_[local] > noticed_from)
+            continue;
+        std::string message = fmt::format(
+            "this changes only the copy `{}`, which is not read afterwards", local->name);
+        if (origins_[local] != Origin::let)
+            report(span, std::move(message),
                    local->kind == LocalKind::parameter ? help_for_parameter : help_for_binding,
                    local);
+        else if (copies_.erase(local) != 0)
+            diagnostics_.add(Diagnostic{Code::W0026, span, std::move(message)}
+                                 .at(local->span, fmt::format("`{}` is copied here", local->name))
+                                 .suggest("write it back, or refer to the original with `&mut`, or "
+                                          "with a view such as `let part: []T = list[a..<b]`"));
+    }
 }
 
 } // namespace

@@ -99,7 +99,7 @@ void SharedVariables::find_globals()
         if (!global.mutable_ && global.initial && global.type &&
             leads_elsewhere(program_, global.type))
             made.visit(global.initial);
-        if (global.mutable_ || made.found)
+        if (global.mutable_ || made.found || (global.type && shares_storage(program_, global.type)))
             globals_.insert(&global);
     }
 }
@@ -214,7 +214,9 @@ bool SharedVariables::is_shared(Closure const& closure) const
 {
     return users_.contains(closure.function) ||
            std::any_of(closure.captures.begin(), closure.captures.end(),
-                       [](Local const* local) { return local->shared_cell; }) ||
+                       [this](Local const* local) {
+                           return local->shared_cell || shares_storage(program_, local->type);
+                       }) ||
            uses_actor(closure);
 }
 

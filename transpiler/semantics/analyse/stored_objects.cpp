@@ -1,5 +1,6 @@
 #include "semantics/analyse/stored_objects.hpp"
 
+#include "semantics/analyse/sent_values.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
@@ -102,7 +103,8 @@ private:
     void visit_call(Call const& call)
     {
         Function const& callee = *call.function;
-        if (!callee.mutates_self && !std::ranges::any_of(callee.parameters, &Local::reference))
+        if (!callee.mutates_self && !is_runtime(callee, "Channel", "send") &&
+            !std::ranges::any_of(callee.parameters, &Local::reference))
             return;
         for (std::size_t at = 0; at < call.arguments.size() && at < callee.parameters.size();
              ++at) {

@@ -2,7 +2,10 @@
 
 #include "semantics/analyse/sent_values.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
@@ -92,8 +95,8 @@ private:
 class SharingCheck : public Visitor {
 public:
     /// `writes` sees what tasks do.
-    SharingCheck(diagnostics::Diagnostics& diagnostics, GlobalWrites& writes)
-        : diagnostics_(diagnostics), writes_(writes)
+    SharingCheck(Program& program, diagnostics::Diagnostics& diagnostics, GlobalWrites& writes)
+        : program_(program), diagnostics_(diagnostics), writes_(writes)
     {}
 
     void visit(Expr*& slot) override
@@ -105,10 +108,8 @@ public:
             writes_.visit(as<SpawnTask>(*slot).closure);
         if (slot->kind == ExprKind::intrinsic)
             sent(as<IntrinsicCall>(*slot));
-        if (slot->kind == ExprKind::call) {
-            refuse_waiting_element(as<Call>(*slot));
+        if (slot->kind == ExprKind::call)
             refuse_part_of_option(as<Call>(*slot));
-        }
         if (slot->kind == ExprKind::call && is_runtime(*as<Call>(*slot).function, "Reply", "send"))
             SentFunctions{*this}.visit(as<Call>(*slot).arguments[1]);
         for_each_child(*slot, *this);
@@ -125,23 +126,6 @@ public:
     using Visitor::visit;
 
 private:
-    /// Elements of a map move when others add to it, which they can while a method waits.
-    void refuse_waiting_element(Call const& call)
-    {
-        if (!call.function->suspends || !call.function->mutates_self || call.arguments.empty())
-            return;
-        Expr const* place = call.arguments[0];
-        while (place->kind == ExprKind::field || place->kind == ExprKind::index) {
-            bool const indexed = place->kind == ExprKind::index;
-            place = indexed ? as<Index>(*place).base : as<FieldAccess>(*place).base;
-            if (indexed && is_map(place->type))
-                diagnostics_.add(Diagnostic{Code::P0014, call.arguments[0]->span,
-                                            "`" + std::string(call.function->name) +
-                                                "` changes an element of a map, and waits"}
-                                     .suggest("read it into a `var`, and write it back"));
-        }
-    }
-
     /// The value in an option is gone as soon as a borrower of the option makes it null.
     void refuse_part_of_option(Call const& call)
     {
@@ -212,6 +196,14 @@ private:
                     .note("an actor keeps its variables to itself")
                     .suggest("let it use a copy: `let` instead of the state"));
         for (Local const* local : closure.captures) {
+            if (!local->shared_cell && shares_storage(program_, local->type))
+                diagnostics_.add(
+                    Diagnostic{
+                        Code::S3002, span,
+                        fmt::format("this function uses `{}`, which is not sendable", local->name)}
+                        .note("a view, an iterator or a `&dyn` would be shared with the sender")
+                        .suggest("let it use a list or a plain value instead")
+                        .at(local->span, fmt::format("`{}` declared here", local->name)));
             if (!local->shared_cell || local->name.empty())
                 continue;
             std::string const name = "`" + std::string{local->name} + "`";
@@ -269,6 +261,7 @@ private:
         }
     }
 
+    Program& program_;
     diagnostics::Diagnostics& diagnostics_;
     GlobalWrites& writes_;
     std::set<Local const*> warned_;
@@ -276,6 +269,23 @@ private:
 };
 
 } // namespace
+
+bool shares_storage(Program& program, TypeRef type)
+{
+    auto const rule = [&](ValuePart part) -> PartVerdict {
+        TypeKind const kind = part.type->kind;
+        auto const [first, end] = program.type_arguments.equal_range(part.type);
+        if (kind == TypeKind::slice || is_library_type(part.type, {"Iter"}) ||
+            (kind == TypeKind::dyn && part.type->trait->changes_objects) ||
+            std::any_of(first, end,
+                        [&](auto const& use) { return shares_storage(program, use.second); }))
+            return RejectPart{};
+        bool const is_opaque = kind == TypeKind::function || kind == TypeKind::dyn ||
+                               is_library_type(part.type, {"ActorRef"});
+        return is_opaque ? PartVerdict{AcceptPart{}} : InspectPart{};
+    };
+    return find_rejected_part(program.types, type, rule).has_value();
+}
 
 bool uses_actor(Closure const& closure)
 {
@@ -290,7 +300,7 @@ void warn_of_shared_variables(Program& program, diagnostics::Diagnostics& diagno
     GlobalWrites writes;
     for (Actor& actor : program.actors)
         for_each_root(actor, writes);
-    SharingCheck check{diagnostics, writes};
+    SharingCheck check{program, diagnostics, writes};
     for_each_root(program, check);
     for (auto const& [global, place] : writes.found)
         diagnostics.add(

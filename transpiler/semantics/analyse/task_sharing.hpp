@@ -8,6 +8,10 @@
 
 namespace janus::semantics {
 
+/// Returns whether copies of a value of this type lead to the same changeable storage: it is, or it
+/// holds, a view, an iterator or a `&dyn` whose methods change it.
+bool shares_storage(Program& program, TypeRef type);
+
 /// Whether a closure reaches into the actor around it: its state, parameters or functions.
 bool uses_actor(Closure const& closure);
 

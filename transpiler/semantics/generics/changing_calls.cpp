@@ -138,7 +138,9 @@ private:
             call.function = method.changing_form;
         Expr* const receiver = written_receiver(call);
         if (calls_.changes(method, receiver->type, call.trait)) {
-            if (mark_changed(root_of_receiver(*receiver)))
+            std::optional<Path> const path = path_of(*receiver);
+            if ((path && path->has(PathStep::Kind::view)) ||
+                mark_changed(root_of_receiver(*receiver)))
                 return restore_receiver(call);
             std::vector<TypeRef> types{receiver->type};
             if (call.trait)

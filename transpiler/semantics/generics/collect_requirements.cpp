@@ -1,6 +1,6 @@
 #include "semantics/generics/collect_requirements.hpp"
 
-#include "semantics/analyse/dropped_values.hpp"
+#include "semantics/environment/lost_errors.hpp"
 #include "semantics/program/operation_names.hpp"
 #include "semantics/program/substitute.hpp"
 #include "semantics/program/walk.hpp"
@@ -271,6 +271,8 @@ void RequirementCollector::visit(Expr*& slot)
     } else if (node.kind == ExprKind::binary) {
         // A comparison with `null` does not look at the content of the option.
         auto const& binary = as<Binary>(node);
+        if (binary.op == BinaryOp::shift_left || binary.op == BinaryOp::shift_right)
+            add_operator(binary.op, binary.right->type, node.span);
         if (binary.left->kind != ExprKind::none && binary.right->kind != ExprKind::none)
             add_operator(binary.op, binary.left->type, node.span);
     } else if (node.kind == ExprKind::unary && as<Unary>(node).op == UnaryOp::bit_not &&

@@ -1,8 +1,8 @@
 #include "semantics/generics/requirement_rules.hpp"
 
-#include "semantics/analyse/dropped_values.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/environment/dynamic_methods.hpp"
+#include "semantics/environment/lost_errors.hpp"
 #include "semantics/environment/zero_value.hpp"
 #include "semantics/generics/collect_requirements.hpp"
 #include "semantics/program/format_spec.hpp"

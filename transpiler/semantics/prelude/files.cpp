@@ -16,7 +16,7 @@ struct File {
     @waits func read(self) -> String ! IoError
     @waits func read_line(self) -> ?String ! IoError
     @waits func write(self, text: String) -> void ! IoError
-    @waits func close(self) -> void ! IoError
+    @waits @optional func close(self) -> void ! IoError
 }
 
 @cpp("janus::ProcessOutput")

@@ -145,6 +145,8 @@ struct Call : Expr {
 struct CallValue : Expr {
     Expr* callee = nullptr;
     NodeList<Expr*> arguments;
+    /// Positions of the views and `&dyn`s that some function of the callee's type writes through.
+    NodeList<std::size_t> written_through;
 };
 struct FieldAccess : Expr {
     Expr* base = nullptr;
@@ -479,6 +481,7 @@ struct ListPattern : Pattern {
 struct BitsPart {
     Local* local = nullptr;
     std::int64_t width = 0;
+    Expr* constant = nullptr; // what the bits must equal, if the name is a constant
 };
 struct BitsPattern : Pattern {
     NodeList<BitsPart> parts;

@@ -66,8 +66,11 @@ std::string bits_text(BitsPattern const& bits)
 {
     std::string text;
     for (BitsPart const& part : bits.parts)
-        text += (text.empty() ? "" : ", ") + (part.local ? dump_local(*part.local) : "_") + ": " +
-                std::to_string(part.width);
+        text += (text.empty() ? "" : ", ") +
+                (part.constant ? dump_expression(part.constant, 0)
+                 : part.local  ? dump_local(*part.local)
+                               : "_") +
+                ": " + std::to_string(part.width);
     if (bits.has_rest)
         text += (text.empty() ? "..." : ", ...") + (bits.rest ? dump_local(*bits.rest) : "_");
     return "<<" + text + ">>";

@@ -333,8 +333,11 @@ void for_each_child(Pattern& node, Visitor& visitor)
         children(as<ListPattern>(node).back, visitor);
         break;
     case PatternKind::bits:
-        for (BitsPart& part : as<BitsPattern>(node).parts)
+        for (BitsPart& part : as<BitsPattern>(node).parts) {
             bound(part.local, visitor);
+            if (part.constant)
+                visitor.visit(part.constant);
+        }
         bound(as<BitsPattern>(node).rest, visitor);
         break;
     case PatternKind::wildcard:

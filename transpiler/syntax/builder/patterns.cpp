@@ -112,8 +112,11 @@ ast::Pattern* Builder::pattern_literal(NodeView node)
     auto* const result = arena_.make<ast::RangePattern>();
     result->kind = PatternKind::range;
     result->span = span(node);
-    result->low = literal(parts[0]);
-    result->high = literal(parts[1]);
+    auto const bound = [this](NodeView part) {
+        return part.kind() == K::literal ? literal(part) : expression(part);
+    };
+    result->low = bound(parts[0]);
+    result->high = bound(parts[1]);
     result->exclusive = is(parts[0].last(), T::dot_dot_less);
     return result;
 }

@@ -18,9 +18,24 @@ struct pattern_literal_value
                            tok<T::string, T::string_multi_line, T::string_bytes, T::string_regex,
                                T::character, T::keyword_true, T::keyword_false, T::keyword_null>>> {
 };
-struct pattern_literal
-    : node<K::pattern_literal, pattern_literal_value,
-           opt<tok<T::dot_dot, T::dot_dot_less, T::dot_dot_equal>, pattern_literal_value>> {};
+struct pattern_constant : node<K::expression, size_name> {};
+struct pattern_range_end : seq<tok<T::dot_dot, T::dot_dot_less, T::dot_dot_equal>,
+                               sor<pattern_literal_value, pattern_constant>> {};
+struct pattern_literal : node<K::pattern_literal, pattern_literal_value, opt<pattern_range_end>> {};
+
+/// Whether a range that starts with the name of a constant is next, as in `limits.LOW..10`.
+inline bool constant_range_ahead(TokenInput const& in)
+{
+    std::uint32_t next = 1;
+    while (in.kind(next) == T::dot && syntax::is_word(in.kind(next + 1)))
+        next += 2;
+    return syntax::is_name(in.kind()) &&
+           (in.kind(next) == T::dot_dot || in.kind(next) == T::dot_dot_less ||
+            in.kind(next) == T::dot_dot_equal);
+}
+struct pattern_constant_range : seq<check<constant_range_ahead>,
+                                    node<K::pattern_literal, pattern_constant, pattern_range_end>> {
+};
 
 struct pattern_list : seq<opt<comma_list<pattern>>, opt<tok<T::comma>>, nl> {};
 struct pattern_rest : node<K::pattern_rest, tok<T::dot_dot>, opt<name>> {};
@@ -43,7 +58,7 @@ inline bool path_pattern_ahead(TokenInput const& in)
     return syntax::is_name(in.kind()) || (in.kind() == T::dot && syntax::is_word(in.kind(1)));
 }
 struct pattern_item
-    : nested<sor<node<K::pattern_at, name, tok<T::at>, pattern_item>,
+    : nested<sor<node<K::pattern_at, name, tok<T::at>, pattern_item>, pattern_constant_range,
                  seq<check<path_pattern_ahead>, pattern_path>,
                  node<K::pattern_else, tok<T::keyword_else>>,
                  node<K::pattern_not, tok<T::exclamation>, pattern_literal_value>, pattern_literal,

@@ -9,7 +9,6 @@
 #include <tuple>
 #include <type_traits>
 #include <utility>
-#include <vector>
 
 #include <janus/values/value_shape.hpp>
 
@@ -40,14 +39,17 @@ template <class T> bool identical_elements(T const& a, T const& b)
     return left == a.end() && right == b.end();
 }
 
+/// A hand-written `serialize` may present a temporary as a field, so each field of `b` is compared
+/// while it is being visited.
 template <class T> bool identical_fields(T const& a, T const& b)
 {
-    std::vector<void const*> others;
-    for_each_field(b, [&](std::string_view, auto const& field) { others.push_back(&field); });
     bool same = true;
-    std::size_t at = 0;
-    for_each_field(a, [&]<class Field>(std::string_view, Field const& field) {
-        same = same && detail::identical(field, *static_cast<Field const*>(others[at++]));
+    for_each_field(a, [&]<class Field>(std::string_view name, Field const& field) {
+        for_each_field(b, [&]<class Other>(std::string_view other_name, Other const& other) {
+            if constexpr (std::is_same_v<Field, Other>) {
+                same = same && (name != other_name || detail::identical(field, other));
+            }
+        });
     });
     return same;
 }

@@ -4,6 +4,25 @@
 
 namespace janus::semantics {
 
+/// Returns the first statement that follows an unconditional jump, or null. A declaration does not
+/// count, because it is visible in the whole block.
+static ast::Stmt const* first_unreachable(std::vector<ast::Stmt const*> const& statements)
+{
+    bool has_jumped = false;
+    for (ast::Stmt const* statement : statements) {
+        if (has_jumped && statement->kind != ast::StmtKind::declaration &&
+            statement->kind != ast::StmtKind::error)
+            return statement;
+        auto const* const plain = ast::get_if<ast::ExprStmt>(statement);
+        if (!plain || plain->guard.condition)
+            continue;
+        ast::ExprKind const kind = plain->value->kind;
+        has_jumped = kind == ast::ExprKind::return_ || kind == ast::ExprKind::fail ||
+                     kind == ast::ExprKind::break_ || kind == ast::ExprKind::continue_;
+    }
+    return nullptr;
+}
+
 Expr* Statements::block(ast::Block const& syntax, Want want, TypeRef expected)
 {
     return block_of({syntax.statements.begin(), syntax.statements.end()}, syntax.span, want,
@@ -13,6 +32,9 @@ Expr* Statements::block(ast::Block const& syntax, Want want, TypeRef expected)
 Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span span, Want want,
                            TypeRef expected)
 {
+    if (ast::Stmt const* const unreachable = first_unreachable(statements))
+        report(Diagnostic{Code::W0025, unreachable->span, "this statement never runs"}.suggest(
+            "remove it, or give the jump above it a condition with `when`"));
     body_.scopes.push();
     ModuleScope* const around = parts_.nested_declarations.enter_declarations(statements);
     std::size_t const tested = body_.null_tests.mark();

@@ -45,7 +45,7 @@ Expr* Operators::arithmetic(BinaryOp op, Expr* left, Expr* right, Span span, Spa
 Expr* Operators::shift(BinaryOp op, Expr* left, Expr* right, Span span)
 {
     auto integer = [&](Expr const* operand) {
-        return is_integer(resolve(operand->type)) ||
+        return may_be_integer(resolve(operand->type)) ||
                inference_.is_variable(operand->type, VariableKind::integer);
     };
     if (!integer(left) || !integer(right))

@@ -137,7 +137,7 @@ Expr* Operators::range(ast::Range const& expression, TypeRef)
     if (!make_equal(low, high))
         return bad_operands(BinaryOp::less, low, high, expression.span);
     TypeRef const bound = resolve(low->type);
-    if (!is_integer(bound) && bound->kind != TypeKind::character &&
+    if (!may_be_integer(bound) && bound->kind != TypeKind::character &&
         bound->kind != TypeKind::error && !inference_.is_variable(bound, VariableKind::integer))
         return fail(Diagnostic{Code::S0005, expression.span,
                                "a range goes over integers, not " + show(bound)});

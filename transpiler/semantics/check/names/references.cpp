@@ -39,7 +39,7 @@ Expr* Places::referenced_place(ast::Expr const* written, TypeRef type)
     if (place->kind == ExprKind::index) {
         TypeRef const base = resolve(as<Index>(*place).base->type);
         bool const elements =
-            base->kind == TypeKind::array || base->kind == TypeKind::slice ||
+            base->kind == TypeKind::array || base->kind == TypeKind::slice || is_map(base) ||
             (base->kind == TypeKind::structure && base->structure == environment_.builtins.list);
         if (!elements)
             return fail(Diagnostic{Code::P0014, written->span,

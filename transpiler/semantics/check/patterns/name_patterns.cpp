@@ -73,6 +73,13 @@ Pattern* Patterns::constant(ast::PathPattern const& syntax, TypeRef type)
     return written ? compared_with(check(written), type) : nullptr;
 }
 
+/// Returns the constant that a part of a bit pattern names, or null if the name is a new variable.
+Expr* Patterns::bits_constant(ast::Name name)
+{
+    ast::Expr const* const written = declares_ ? nullptr : constant_expression({&name, 1});
+    return written ? check_as(written, scalar(TypeKind::i64)) : nullptr;
+}
+
 Pattern* Patterns::compared_with(Expr* constant, TypeRef type)
 {
     Span const span = constant->span;

@@ -34,6 +34,7 @@ private:
     Pattern* literal_pattern(ast::LiteralPattern const& syntax, TypeRef type);
     Pattern* many_pattern(ast::ManyPattern const& syntax, TypeRef type, bool mutable_bindings);
     Pattern* list_pattern(ast::ManyPattern const& syntax, TypeRef type, bool mutable_bindings);
+    Expr* bits_constant(ast::Name name);
     Pattern* bits_pattern(ast::BitsPattern const& syntax, TypeRef type, bool mutable_bindings);
     Local* outer_local(std::string_view name) const;
     bool is_constant(std::string_view name) const;

@@ -95,7 +95,8 @@ Pattern* Patterns::bits_pattern(ast::BitsPattern const& syntax, TypeRef type, bo
     };
     for (ast::BitsPart const& part : syntax.parts) {
         TypeRef const taken = part.width ? scalar(TypeKind::i64) : bytes;
-        bool const ignored = part.name.text == "_";
+        Expr* const constant = part.width ? bits_constant(part.name) : nullptr;
+        bool const ignored = constant || part.name.text == "_";
         Local* local = ignored ? nullptr
                                : bind_name(part.name.text, part.name.span, taken, mutable_bindings,
                                            alternatives_);
@@ -109,7 +110,7 @@ Pattern* Patterns::bits_pattern(ast::BitsPattern const& syntax, TypeRef type, bo
             if (width == 0 || width > widest)
                 refuse(part.width->span, "a number has 1 to 64 bits");
             total += width;
-            parts.push_back({local, width});
+            parts.push_back({local, width, constant});
         }
     }
     if (fits && total % 8 != 0)

@@ -1,0 +1,12 @@
+//! Warns about results that are put into a variable and never looked at; see decision 106.
+#pragma once
+
+#include "semantics/environment/environment.hpp"
+
+namespace janus::semantics {
+
+/// Reports W0008 for each variable of a type `T ! E` that is never read, and for each result that
+/// is overwritten in its own block before it is read. The program must have no compile errors.
+void warn_of_unread_results(Environment& environment);
+
+} // namespace janus::semantics
