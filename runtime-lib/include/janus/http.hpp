@@ -48,7 +48,10 @@ struct HttpRequest {
     String forwarded_scheme = {};
 
     // In any spelling of its name; null if it was not sent.
-    Option<String> header(String const& name) const { return headers.get(name.to_lower()); }
+    Option<String> header(String const& name) const
+    {
+        return headers.get(name.to_ascii_lowercase());
+    }
     String address() const { return client; }
     // All decoded. Of the path, without empty ones.
     List<String> segments() const;
@@ -88,7 +91,10 @@ struct HttpResponse {
         {}; // in place of the body; stays on its node
 
     // In any spelling of its name; null if it was not sent.
-    Option<String> header(String const& name) const { return headers.get(name.to_lower()); }
+    Option<String> header(String const& name) const
+    {
+        return headers.get(name.to_ascii_lowercase());
+    }
     HttpResponse with_header(String const& name, String const& value) const;
     // The value is percent-encoded; `attributes` are taken as they are.
     HttpResponse with_cookie(String const& name, String const& value,

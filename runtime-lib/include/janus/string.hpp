@@ -89,8 +89,13 @@ public:
     }
     String slice(Index first) const { return substring(first); }
 
+    // Cases and white space are those of `janus::characters`, and so of Unicode. Bytes that are not
+    // UTF-8 stay as they are. Protocols need the functions with `ascii` in their names instead.
     String to_upper() const;
     String to_lower() const;
+    String to_ascii_uppercase() const;
+    String to_ascii_lowercase() const;
+    String trim_ascii() const;
     String trim() const;
     String trim_start() const;
     String trim_end() const;
@@ -119,7 +124,8 @@ public:
     Bytes to_bytes() const;
     std::int64_t char_count() const noexcept;
     bool is_valid_utf8() const noexcept;
-    bool equals_ignore_case(std::string_view other) const noexcept;
+    bool equals_ignore_case(std::string_view other) const;
+    bool eq_ignore_ascii_case(std::string_view other) const noexcept;
 
     Option<std::int64_t> parse_int() const;
     Option<double> parse_float() const;

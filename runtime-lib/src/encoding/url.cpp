@@ -133,7 +133,7 @@ Result<Url, DecodeError> url_parse(String const& text)
     auto const [userinfo, host, port] = uri->authority.value_or(UriReference::Authority());
     bool const is_ipv6 = host.starts_with('[');
     Url url;
-    url.scheme = String(*uri->scheme).to_lower();
+    url.scheme = String(*uri->scheme).to_ascii_lowercase();
     url.user = url_decode(userinfo.value_or(""));
     url.host = is_ipv6 ? String(host.substr(1, host.size() - 2)) : url_decode(host);
     url.port = port && !port->empty() ? *port_number(*port) : default_port(url.scheme);

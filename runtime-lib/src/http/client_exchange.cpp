@@ -26,7 +26,7 @@ ClientExchange::ClientExchange(String method, String const& url, HashMap<String,
         all.set("authorization", String("Basic ") + base64_encode(place.user, false));
     }
     for (auto const& [name, value] : headers) {
-        all.set(name.to_lower(), value);
+        all.set(name.to_ascii_lowercase(), value);
     }
     head_ = (method_ + (place.path.is_empty() ? " /" : " ") + place.path +
              (place.query.is_empty() ? "" : "?") + place.query + " HTTP/1.1\r\n")

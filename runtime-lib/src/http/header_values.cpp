@@ -75,7 +75,7 @@ HeaderParameters parse_parameters(std::string_view text)
 {
     HeaderParameters parameters;
     while (!text.empty() && parameters.size() < max_parameters) {
-        HeaderParameter parameter{String(take_until(text, "=;")).to_lower(), none};
+        HeaderParameter parameter{String(take_until(text, "=;")).to_ascii_lowercase(), none};
         if (text.starts_with('=')) {
             text.remove_prefix(1);
             parameter.value = take_value(text);

@@ -31,7 +31,7 @@ void resolve_target(HttpRequest& request)
         (request.method == "CONNECT" && parse_authority(target))) {
         return;
     }
-    String const lower = request.path.to_lower();
+    String const lower = request.path.to_ascii_lowercase();
     if (!lower.starts_with("http://") && !lower.starts_with("https://")) {
         throw BadMessage{400, "the request target must be a path or an HTTP URL"};
     }
@@ -131,7 +131,7 @@ void MessageReader<is_request>::on_field_impl(bh::field field, Text name, Text v
     if (has_head_) {
         return; // a trailer must not pass for what a proxy has checked
     }
-    String const key = String(std::string_view(name)).to_lower();
+    String const key = String(std::string_view(name)).to_ascii_lowercase();
     std::string_view const text = value;
     Option<String> const earlier = message.headers.get(key);
     message.headers.set(key, earlier ? *earlier + (field == bh::field::cookie ? "; " : ", ") + text

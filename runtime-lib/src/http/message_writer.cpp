@@ -23,8 +23,9 @@ bool are_safe(HashMap<String, String> const& headers)
 
 bool has_token(Option<String> const& header, std::string_view token)
 {
-    return header && header->split(",").any(
-                         [&](String const& one) { return one.trim().equals_ignore_case(token); });
+    return header && header->split(",").any([&](String const& one) {
+        return one.trim_ascii().eq_ignore_ascii_case(token);
+    });
 }
 
 HttpResponse refusal(std::int64_t status, std::string const& why)
@@ -35,8 +36,8 @@ HttpResponse refusal(std::int64_t status, std::string const& why)
 void append_headers(std::string& out, HashMap<String, String> const& headers)
 {
     for (auto const& [name, value] : headers) {
-        if (!name.equals_ignore_case("content-length") &&
-            !name.equals_ignore_case("transfer-encoding")) {
+        if (!name.eq_ignore_ascii_case("content-length") &&
+            !name.eq_ignore_ascii_case("transfer-encoding")) {
             out.append(name.view()).append(": ").append(value.view()).append("\r\n");
         }
     }

@@ -59,7 +59,7 @@ List<String> HttpRequest::segments() const
 HttpResponse HttpResponse::with_header(String const& name, String const& value) const
 {
     HttpResponse made = *this;
-    made.headers.set(name.to_lower(), value);
+    made.headers.set(name.to_ascii_lowercase(), value);
     return made;
 }
 

@@ -52,7 +52,7 @@ Option<String> part_header(std::string_view head, std::string_view name)
         std::string_view const line = head.substr(0, head.find("\r\n"));
         head.remove_prefix(std::min(line.size() + 2, head.size()));
         if (line.find(':') == name.size() &&
-            String(line.substr(0, name.size())).equals_ignore_case(name)) {
+            String(line.substr(0, name.size())).eq_ignore_ascii_case(name)) {
             return String(as_utf8(trim_blanks(line.substr(name.size() + 1))));
         }
     }
@@ -69,7 +69,7 @@ String unescape_name(String const& name)
 Option<String> sent_filename(HeaderParameters const& disposition)
 {
     String const extended = find_parameter(disposition, "filename*").unwrap_or("");
-    if (extended.to_lower().starts_with("utf-8'")) {
+    if (extended.to_ascii_lowercase().starts_with("utf-8'")) {
         return String(
             as_utf8(url_decode(extended.view().substr(extended.view().find('\'', 6) + 1))));
     }

@@ -196,11 +196,11 @@ private:
             headers.remove("upgrade");
         }
         if (auto const coding = headers.get("transfer-encoding");
-            coding && (is_old_ || !coding->equals_ignore_case("chunked"))) {
+            coding && (is_old_ || !coding->eq_ignore_ascii_case("chunked"))) {
             throw BadMessage{400, "the only transfer coding is chunked"};
         }
         if (auto const expected = is_old_ ? none : headers.get("expect")) {
-            if (!expected->equals_ignore_case("100-continue")) {
+            if (!expected->eq_ignore_ascii_case("100-continue")) {
                 throw BadMessage{417, "only 100-continue can be expected"};
             }
             if (!reader.is_done() && connection_->unread().empty()) {

@@ -30,7 +30,7 @@ String type_of_file(std::string const& path)
         {"gif", "image/gif"},         {"webp", "image/webp"},       {"ico", "image/x-icon"},
         {"woff2", "font/woff2"},      {"mp3", "audio/mpeg"},        {"ogg", "audio/ogg"},
         {"mp4", "video/mp4"},         {"webm", "video/webm"}};
-    auto const found = types.find(String(path.substr(path.rfind('.') + 1)).to_lower());
+    auto const found = types.find(String(path.substr(path.rfind('.') + 1)).to_ascii_lowercase());
     return found == types.end()
                ? "application/octet-stream"
                : found->second + (found->second.starts_with("text/") ? "; charset=utf-8" : "");

@@ -31,7 +31,7 @@ String proof_for(String const& key)
 // is compared only if a trusted proxy reports it, because an unknown proxy may have ended TLS.
 bool is_same_origin(HttpRequest const& request, String const& origin)
 {
-    List<String> const parts = origin.to_lower().split("://");
+    List<String> const parts = origin.to_ascii_lowercase().split("://");
     if (parts.len() != 2) {
         return false;
     }
@@ -48,7 +48,7 @@ bool is_same_origin(HttpRequest const& request, String const& origin)
     auto const port_of = [is_secure](Authority const& site) {
         return !site.port.empty() ? site.port : is_secure ? "443" : "80";
     };
-    return page && own && String(page->host).equals_ignore_case(own->host) &&
+    return page && own && String(page->host).eq_ignore_ascii_case(own->host) &&
            port_of(*page) == port_of(*own);
 }
 
@@ -120,7 +120,8 @@ struct WebSocketCall {
         };
         Option<String> const extensions = response.header("sec-websocket-extensions");
         settings.protocol = response.header("sec-websocket-protocol").unwrap_or("");
-        expect(response.header("upgrade").unwrap_or("").equals_ignore_case("websocket"), "Upgrade");
+        expect(response.header("upgrade").unwrap_or("").eq_ignore_ascii_case("websocket"),
+               "Upgrade");
         expect(has_token(response.header("connection"), "upgrade"), "Connection");
         expect(response.header("sec-websocket-accept").unwrap_or("") == proof_for(key),
                "Sec-WebSocket-Accept");

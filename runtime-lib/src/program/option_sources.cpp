@@ -118,7 +118,7 @@ void OptionSources::complete()
             continue;
         }
         std::string const key = key_of(*option);
-        std::string const name = "JANUS_" + String(key).to_upper().to_std();
+        std::string const name = "JANUS_" + String(key).to_ascii_uppercase().to_std();
         if (auto const value = variable(name)) {
             set(*option, {*value}, {name});
         } else if (auto const entry = in_file.find(key); entry != in_file.end()) {

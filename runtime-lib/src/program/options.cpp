@@ -129,7 +129,7 @@ void describe_proxies(CLI::App& app, Options& options)
     add_list(app, "--trusted-proxies", options.trusted_proxies,
              "addresses and CIDR ranges of proxies, with commas")
         ->transform([](std::string const& text) {
-            String const range = String(text).trim();
+            String const range = String(text).trim_ascii();
             if (!detail::IpRange::parse(range)) {
                 throw CLI::ValidationError(
                     fmt::format("'{}' is not an IP address or a CIDR range; write, for example, "

@@ -21,7 +21,7 @@ bool is_file_name(std::string_view address)
     bool const has_scheme_or_keyword = address.find_first_of(":=") < address.find('/');
     // `postgresql//ann:secret@db` and `db/shop?password=secret`.
     bool const has_password = address.find('@', address.find(':')) != address.npos ||
-                              String(address).to_lower().contains("password=");
+                              String(address).to_ascii_lowercase().contains("password=");
     // In `--store $UNSET --serve`, the next option takes the place of the value.
     bool const is_option = address.starts_with("--");
     return !has_scheme_or_keyword && !has_password && !is_option;
@@ -57,7 +57,7 @@ std::optional<std::string> store_without_passwords(std::string const& address)
 bool may_contain_password(std::string_view text)
 {
     // An IPv6 range such as fd00::/8 is not the beginning of a URL.
-    String const lower = String(text).to_lower().replace("::/", "");
+    String const lower = String(text).to_ascii_lowercase().replace("::/", "");
     return lower.contains("@") || lower.contains(":/") || lower.contains("passw") ||
            lower.contains("pwd");
 }

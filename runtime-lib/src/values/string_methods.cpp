@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <charconv>
 #include <cstddef>
 #include <new>
@@ -8,6 +9,7 @@
 #include <janus/option.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
+#include <janus/values/characters.hpp>
 #include <janus/values/parse_error.hpp>
 #include <janus/values/text.hpp>
 
@@ -17,7 +19,7 @@ namespace janus {
 
 namespace {
 
-bool is_space(char byte)
+bool is_ascii_space(char byte)
 {
     return byte == ' ' || (byte >= '\t' && byte <= '\r');
 }
@@ -32,25 +34,83 @@ char lower(char byte)
     return byte >= 'A' && byte <= 'Z' ? static_cast<char>(byte - 'A' + 'a') : byte;
 }
 
+// Decodes the first character of a text that is not empty, without a call if it is ASCII.
+detail::Decoded first_character(std::string_view text)
+{
+    auto const byte = static_cast<unsigned char>(text.front());
+    return characters::is_ascii(byte) ? detail::Decoded{byte, 1, true} : detail::decode_utf8(text);
+}
+
+// Returns the length in bytes of the white space character that `text` starts with, or 0.
+std::size_t space_size(std::string_view text)
+{
+    if (text.empty()) {
+        return 0;
+    }
+    detail::Decoded const first = first_character(text);
+    return characters::is_whitespace(first.character) ? first.size : 0;
+}
+
 std::string_view without_leading_space(std::string_view text)
 {
-    while (!text.empty() && is_space(text.front())) {
-        text.remove_prefix(1);
+    while (std::size_t const size = space_size(text)) {
+        text.remove_prefix(size);
     }
     return text;
 }
 
 std::string_view without_trailing_space(std::string_view text)
 {
-    while (!text.empty() && is_space(text.back())) {
+    constexpr std::size_t longest_space = 3; // bytes of U+3000, the last white space character
+    std::size_t size = 1;
+    while (size <= longest_space && size <= text.size()) {
+        if (space_size(text.substr(text.size() - size)) == size) {
+            text.remove_suffix(size);
+            size = 1;
+        } else {
+            ++size;
+        }
+    }
+    return text;
+}
+
+std::string_view without_ascii_space(std::string_view text)
+{
+    while (!text.empty() && is_ascii_space(text.front())) {
+        text.remove_prefix(1);
+    }
+    while (!text.empty() && is_ascii_space(text.back())) {
         text.remove_suffix(1);
     }
     return text;
 }
 
-std::string_view trimmed(std::string_view text)
+// Completes a change of case that is done for ASCII. Bytes that are not UTF-8 are kept.
+String convert_beyond_ascii(String const& text, char32_t (*convert)(char32_t))
 {
-    return without_trailing_space(without_leading_space(text));
+    std::string_view rest = text.view();
+    auto const is_ascii = [](unsigned char byte) { return characters::is_ascii(byte); };
+    if (std::ranges::all_of(rest, is_ascii)) {
+        return text;
+    }
+    std::string made;
+    while (!rest.empty()) {
+        detail::Decoded const next = first_character(rest);
+        if (next.valid) {
+            detail::write_char(made, convert(next.character));
+        } else {
+            made += rest.substr(0, next.size);
+        }
+        rest.remove_prefix(next.size);
+    }
+    return String(made);
+}
+
+// Both cases are compared, because several letters can share one of them, as the two sigmas do.
+bool is_same_letter(char32_t a, char32_t b)
+{
+    return a == b || characters::to_lowercase(a) == characters::to_lowercase(b) ||
+           characters::to_uppercase(a) == characters::to_uppercase(b);
 }
 
 Option<std::int64_t> position(std::size_t found)
@@ -62,7 +122,7 @@ Option<std::int64_t> position(std::size_t found)
 // A sign `+` is allowed, and surrounding space.
 template <class T> Result<T, ParseError> parse(std::string_view text)
 {
-    text = trimmed(text);
+    text = without_ascii_space(text);
     if (text.empty()) {
         return ParseError::Empty{};
     }
@@ -140,7 +200,7 @@ String String::substring(std::int64_t first, std::int64_t end, std::source_locat
         text.substr(static_cast<std::size_t>(first), static_cast<std::size_t>(end - first)));
 }
 
-String String::to_upper() const
+String String::to_ascii_uppercase() const
 {
     std::string made(view());
     for (char& byte : made) {
@@ -149,7 +209,7 @@ String String::to_upper() const
     return String(made);
 }
 
-String String::to_lower() const
+String String::to_ascii_lowercase() const
 {
     std::string made(view());
     for (char& byte : made) {
@@ -158,9 +218,24 @@ String String::to_lower() const
     return String(made);
 }
 
+String String::to_upper() const
+{
+    return convert_beyond_ascii(to_ascii_uppercase(), characters::to_uppercase);
+}
+
+String String::to_lower() const
+{
+    return convert_beyond_ascii(to_ascii_lowercase(), characters::to_lowercase);
+}
+
+String String::trim_ascii() const
+{
+    return String(without_ascii_space(view()));
+}
+
 String String::trim() const
 {
-    return String(trimmed(view()));
+    return String(without_trailing_space(without_leading_space(view())));
 }
 
 String String::trim_start() const
@@ -279,7 +354,7 @@ List<String> String::words() const
     std::string_view rest = without_leading_space(view());
     while (!rest.empty()) {
         std::size_t size = 0;
-        while (size < rest.size() && !is_space(rest[size])) {
+        while (size < rest.size() && space_size(rest.substr(size)) == 0) {
             ++size;
         }
         made.push(String(rest.substr(0, size)));
@@ -298,7 +373,23 @@ Bytes String::to_bytes() const
     return bytes();
 }
 
-bool String::equals_ignore_case(std::string_view other) const noexcept
+bool String::equals_ignore_case(std::string_view other) const
+{
+    std::string_view text = view();
+    while (!text.empty() && !other.empty()) {
+        detail::Decoded const a = first_character(text);
+        detail::Decoded const b = first_character(other);
+        if (a.valid && b.valid ? !is_same_letter(a.character, b.character)
+                               : text.substr(0, a.size) != other.substr(0, b.size)) {
+            return false;
+        }
+        text.remove_prefix(a.size);
+        other.remove_prefix(b.size);
+    }
+    return text.empty() && other.empty();
+}
+
+bool String::eq_ignore_ascii_case(std::string_view other) const noexcept
 {
     std::string_view const text = view();
     if (text.size() != other.size()) {

@@ -53,6 +53,14 @@ constexpr char32_t to_ascii_lowercase(char32_t c)
 {
     return is_ascii_uppercase(c) ? c - U'A' + U'a' : c;
 }
+constexpr std::uint8_t byte_to_ascii_uppercase(std::uint8_t byte)
+{
+    return static_cast<std::uint8_t>(to_ascii_uppercase(byte));
+}
+constexpr std::uint8_t byte_to_ascii_lowercase(std::uint8_t byte)
+{
+    return static_cast<std::uint8_t>(to_ascii_lowercase(byte));
+}
 
 /// Returns the value of `c` as a digit: `0` to `9`, and then ASCII letters of either case. Panics
 /// with P004 unless `radix` lies between 2 and 36.
@@ -64,6 +72,8 @@ bool is_digit(char32_t c, std::int64_t radix,
 
 /// Returns whether `c` has the Unicode property White_Space.
 bool is_whitespace(char32_t c);
+/// Returns whether `c` is in one of the Unicode categories Nd, Nl and No.
+bool is_numeric(char32_t c);
 /// Returns whether `c` is in the Unicode category Cc.
 constexpr bool is_control(char32_t c)
 {

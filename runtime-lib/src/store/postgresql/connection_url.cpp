@@ -52,7 +52,7 @@ std::string public_parameters(std::string_view query, PQconninfoOption const* op
     std::string kept;
     for (std::string_view const parameter : String(query).split("&")) {
         // libpq would take a second URL or connection string for a plain name, and quote it.
-        String const lower = String(parameter).to_lower();
+        String const lower = String(parameter).to_ascii_lowercase();
         if (lower.starts_with("dbname=") &&
             (lower.contains(":") || lower.contains("%3a") || lower.contains("%3d"))) {
             refuse_url("dbname must be the name of a database, not another URL");
@@ -86,7 +86,7 @@ std::string url_without_passwords(std::string const& url)
             user.find('=') != user.npos) {
             refuse_url("it is unclear whether an @ ends the password or belongs to a parameter");
         }
-        if (String(user).to_lower().contains("%3a")) {
+        if (String(user).to_ascii_lowercase().contains("%3a")) {
             refuse_url("the user name contains an encoded colon");
         }
         shown.append(user).append("@");
