@@ -151,6 +151,8 @@ public:
     {
         return is_some_ ? Result<T, E>(value_) : Result<T, E>(Failure<E>{std::move(error), where});
     }
+    /// Returns this option if it has a content, and otherwise `other`. Janus calls it `or`.
+    Option or_option(Option other) const { return is_some_ ? *this : std::move(other); }
     /// Turns an option of an option into one option.
     T flatten() const { return is_some_ ? value_ : T(); }
     /// Returns this option and leaves it empty.
@@ -168,6 +170,11 @@ public:
     {
         using Mapped = Option<detail::Returned<F, T const&>>;
         return if_some(function, detail::Becomes<Mapped>{}, Mapped());
+    }
+    template <class U, class F> auto map_or(U otherwise, F function) const
+    {
+        using Mapped = detail::Returned<F, T const&>;
+        return if_some(function, detail::Becomes<Mapped>{}, Mapped(std::move(otherwise)));
     }
     template <class F> auto and_then(F function) const
     {

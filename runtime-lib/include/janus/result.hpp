@@ -181,6 +181,10 @@ public:
     {
         return if_ok<Result<detail::Returned<F, value_type const&>, E>>(function);
     }
+    template <class U, class F> auto map_or(U otherwise, F function) const
+    {
+        return ok().map_or(std::move(otherwise), std::move(function));
+    }
     template <class F> auto and_then(F function) const
     {
         return if_ok<detail::Returned<F, value_type const&>>(function);

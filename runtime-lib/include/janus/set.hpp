@@ -25,6 +25,12 @@ public:
         }
     }
 
+    /// Returns the set of the elements of any collection.
+    template <class Items> static Set from(Items const& items)
+    {
+        return detail::as_sequence(items).to_set();
+    }
+
     // Allocators are accepted and ignored.
     template <class Allocator> static Set with_allocator(Allocator const&) { return {}; }
 

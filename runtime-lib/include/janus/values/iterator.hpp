@@ -46,6 +46,14 @@ public:
         return Iter<Iter>::over(List<Iter>{*this, over(other)}).flatten();
     }
 
+    /// Reads all elements when the first one is asked for.
+    Iter rev() const
+    {
+        return Iter<Iter>::over(List<Iter>::filled(*this, 1)).flat_map([](Iter const& all) {
+            return all.reversed();
+        });
+    }
+
     /// Replaces `Sequence::adapt`: runs the steps only as far as is needed for the next element.
     template <class Out, bool = false, class F, class Step> auto adapt(F function, Step step) const
     {

@@ -127,6 +127,18 @@ T clamp(T value, std::type_identity_t<T> low, std::type_identity_t<T> high,
     return value < low ? low : high < value ? high : value;
 }
 
+/// Returns a quiet NaN of the floating-point type `T`.
+template <class T> constexpr T not_a_number()
+{
+    return static_cast<T>(__builtin_nan(""));
+}
+
+/// Returns the infinity of the floating-point type `T` that has the sign of `sign`.
+template <class T, int sign = 1> constexpr T infinity()
+{
+    return static_cast<T>(sign * __builtin_inf());
+}
+
 constexpr bool is_nan(double x)
 {
     return __builtin_isnan(x);

@@ -8,7 +8,13 @@
 #include <tuple>
 #include <type_traits>
 
+#include <janus/values/forward.hpp>
+
 namespace janus::detail {
+
+// A type that holds floats, so that `<` leaves some of its values unordered.
+template <class T>
+concept PartlyOrdered = std::same_as<std::compare_three_way_result_t<T>, std::partial_ordering>;
 
 // Is `a < b`, except that NaN comes after every number, so that floats have a total order.
 template <class T> bool comes_before(T const& a, T const& b)
@@ -20,9 +26,15 @@ template <class T> bool comes_before(T const& a, T const& b)
     }
 }
 
+// The same order holds for floats inside other values. These overloads call each other.
+template <PartlyOrdered T> bool comes_before(Option<T> const& a, Option<T> const& b);
+template <PartlyOrdered T> bool comes_before(List<T> const& a, List<T> const& b);
+template <class T, class Tag>
+    requires PartlyOrdered<Unique<T, Tag>>
+bool comes_before(Unique<T, Tag> const& a, Unique<T, Tag> const& b);
+
 template <std::size_t at = 0, class... Parts>
-    requires std::same_as<std::compare_three_way_result_t<std::tuple<Parts...>>,
-                          std::partial_ordering>
+    requires PartlyOrdered<std::tuple<Parts...>>
 bool comes_before(std::tuple<Parts...> const& a, std::tuple<Parts...> const& b)
 {
     if constexpr (at == sizeof...(Parts)) {
@@ -31,6 +43,31 @@ bool comes_before(std::tuple<Parts...> const& a, std::tuple<Parts...> const& b)
         return comes_before(std::get<at>(a), std::get<at>(b)) ||
                (!comes_before(std::get<at>(b), std::get<at>(a)) && comes_before<at + 1>(a, b));
     }
+}
+
+template <PartlyOrdered T> bool comes_before(Option<T> const& a, Option<T> const& b)
+{
+    return b.is_some() && (a.is_none() || comes_before(*a, *b));
+}
+
+template <PartlyOrdered T> bool comes_before(List<T> const& a, List<T> const& b)
+{
+    for (std::int64_t i = 0; i < a.len() && i < b.len(); ++i) {
+        if (comes_before(a.begin()[i], b.begin()[i])) {
+            return true;
+        }
+        if (comes_before(b.begin()[i], a.begin()[i])) {
+            return false;
+        }
+    }
+    return a.len() < b.len();
+}
+
+template <class T, class Tag>
+    requires PartlyOrdered<Unique<T, Tag>>
+bool comes_before(Unique<T, Tag> const& a, Unique<T, Tag> const& b)
+{
+    return comes_before(a.value(), b.value());
 }
 
 // Reads what a comparison of the program returned: `a < b`, or a number like `compare(a, b)`.

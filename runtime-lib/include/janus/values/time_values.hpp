@@ -26,6 +26,9 @@ public:
     constexpr std::int64_t micros() const { return nanoseconds_ / 1'000; }
     constexpr std::int64_t millis() const { return nanoseconds_ / 1'000'000; }
     constexpr std::int64_t seconds() const { return nanoseconds_ / 1'000'000'000; }
+    constexpr std::int64_t minutes() const { return seconds() / 60; }
+    constexpr std::int64_t hours() const { return seconds() / 3'600; }
+    constexpr std::int64_t days() const { return seconds() / 86'400; }
 
     /// Returns the sum, or panics with P002 at `where`.
     constexpr Duration plus(Duration other, detail::Place where) const
@@ -62,31 +65,31 @@ constexpr Duration nanoseconds(std::int64_t count)
 {
     return Duration::from_nanoseconds(count);
 }
-constexpr Duration microseconds(std::int64_t count)
+constexpr Duration microseconds(std::int64_t count, detail::Place where = detail::Place::current())
 {
-    return Duration::from_nanoseconds(multiply(count, 1'000));
+    return Duration::from_nanoseconds(multiply(count, 1'000, where));
 }
-constexpr Duration milliseconds(std::int64_t count)
+constexpr Duration milliseconds(std::int64_t count, detail::Place where = detail::Place::current())
 {
-    return Duration::from_nanoseconds(multiply(count, 1'000'000));
+    return Duration::from_nanoseconds(multiply(count, 1'000'000, where));
 }
-constexpr Duration seconds(std::int64_t count)
+constexpr Duration seconds(std::int64_t count, detail::Place where = detail::Place::current())
 {
-    return Duration::from_nanoseconds(multiply(count, 1'000'000'000));
+    return Duration::from_nanoseconds(multiply(count, 1'000'000'000, where));
 }
 
-constexpr Duration minutes(std::int64_t count)
+constexpr Duration minutes(std::int64_t count, detail::Place where = detail::Place::current())
 {
-    return seconds(multiply(count, 60));
+    return seconds(multiply(count, 60, where), where);
 }
-constexpr Duration hours(std::int64_t count)
+constexpr Duration hours(std::int64_t count, detail::Place where = detail::Place::current())
 {
-    return seconds(multiply(count, 3'600));
+    return seconds(multiply(count, 3'600, where), where);
 }
 /// Returns `count` times 24 hours.
-constexpr Duration days(std::int64_t count)
+constexpr Duration days(std::int64_t count, detail::Place where = detail::Place::current())
 {
-    return seconds(multiply(count, 86'400));
+    return seconds(multiply(count, 86'400, where), where);
 }
 
 /// Scales a duration. The result is truncated to whole nanoseconds; P002 if it does not fit.
