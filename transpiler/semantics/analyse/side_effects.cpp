@@ -4,7 +4,6 @@
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <array>
 #include <unordered_set>
 #include <vector>
 
@@ -86,12 +85,18 @@ private:
         Function& function = *call.function;
         if (function.kind != FunctionKind::builtin)
             return is_dispatched(call) || !follow(function);
-        if (!is_value_method(function) && !is_mathematical(function))
+        bool const computes = function.owner ? is_value_method(function) : is_computation(function);
+        // Making an iterator runs nothing. In a callee, the caller may go on to consume it.
+        if (!inside_callee_ && is_iterator(call.type) &&
+            (computes || (function.owner && is_iterator(function.owner))))
+            return false;
+        if (!computes)
             return true;
         if (function.mutates_self && !is_own(*call.arguments[0]))
             return true;
         return std::ranges::any_of(call.arguments, [this](Expr* argument) {
-            return argument->type->kind == TypeKind::function && !follow_callback(*argument);
+            return is_iterator(argument->type) ||
+                   (argument->type->kind == TypeKind::function && !follow_callback(*argument));
         });
     }
 
@@ -133,34 +138,25 @@ private:
     }
 
     /// Whether the type is one of the runtime's, and copies of a value share its state.
-    bool is_handle(TypeRef type) const
+    static bool is_handle(TypeRef type)
     {
-        std::array const values{builtins_.string,    builtins_.bytes,   builtins_.list,
-                                builtins_.hash_map,  builtins_.set,     builtins_.deque,
-                                builtins_.option,    builtins_.result,  builtins_.range,
-                                builtins_.timestamp, builtins_.duration};
         return type->kind == TypeKind::structure && type->structure->builtin &&
-               std::ranges::count(values, type->structure) == 0;
+               !type->structure->is_value;
     }
+
+    bool is_iterator(TypeRef type) const { return type->structure == builtins_.iter; }
 
     /// `unwrap` and `expect` are left out, because a statement may use them as assertions.
-    bool is_value_method(Function const& function) const
+    static bool is_value_method(Function const& function)
     {
-        return function.owner && function.owner->kind != TypeKind::supervisor_ref &&
-               !is_handle(function.owner) && function.name != "unwrap" && function.name != "expect";
+        return function.owner->kind != TypeKind::supervisor_ref && !is_handle(function.owner) &&
+               function.name != "unwrap" && function.name != "expect";
     }
 
-    /// Recognises `sqrt`, `seconds` and the like: they map numbers to a float or a duration.
-    bool is_mathematical(Function const& function) const
+    static bool is_computation(Function const& function)
     {
-        auto const is_duration = [this](TypeRef type) {
-            return type->structure == builtins_.duration;
-        };
-        return (is_float(function.result) || is_duration(function.result)) &&
-               !function.parameters.empty() &&
-               std::ranges::all_of(function.parameters, [&](Local const* parameter) {
-                   return is_numeric(parameter->type) || is_duration(parameter->type);
-               });
+        return function.only_computes && function.result->kind != TypeKind::void_ &&
+               function.result->kind != TypeKind::never;
     }
 
     static bool only_computes(Intrinsic which)

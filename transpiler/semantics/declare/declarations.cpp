@@ -39,9 +39,8 @@ Function* make_function(Environment& environment, ast::Function const& syntax, M
     function.async = syntax.async;
     if (ast::Annotation const* limit = find_annotation(syntax.annotations, "reductions"))
         function.reductions = read_reductions(environment, *limit);
-    FunctionSyntax& origin = environment.function_syntax[&function];
-    origin.syntax = &syntax;
-    origin.scope = &scope;
+    environment.function_syntax[&function].syntax = &syntax;
+    environment.function_syntax[&function].scope = &scope;
     return &function;
 }
 
@@ -169,6 +168,7 @@ void Declarer::structure_here(ast::Struct const& syntax)
 {
     Struct& made = fill(environment_.program.structs.emplace_back(), syntax);
     made.builtin = scope_.module == nullptr;
+    made.is_value = made.builtin && find_annotation(syntax.annotations, "value") != nullptr;
     Symbol symbol;
     symbol.kind = SymbolKind::structure;
     symbol.structure = &made;

@@ -6,7 +6,7 @@ namespace janus::semantics {
 std::string_view prelude_collections()
 {
     return R"JANUS(
-@cpp("janus::List")
+@value @cpp("janus::List")
 struct List[T] {
     func new() -> [T]
     func init() -> [T]
@@ -43,7 +43,7 @@ struct List[T] {
     func copy(self) -> [T]
 }
 
-@cpp("janus::Range")
+@value @cpp("janus::Range")
 struct Range[T: Numeric] {
     @property func len(self) -> i64
     @property func is_empty(self) -> bool
@@ -55,7 +55,7 @@ struct Iter[T] {
     @cpp("to_list") func collect(self) -> [T]
 }
 
-@cpp("janus::HashMap")
+@value @cpp("janus::HashMap")
 struct HashMap[K: Hash, V] {
     func new() -> HashMap[K, V]
     func init() -> HashMap[K, V]
@@ -63,7 +63,7 @@ struct HashMap[K: Hash, V] {
     func range(self, low: K, high: K) -> [(K, V)] where K: Ord
 }
 
-@cpp("janus::SortedMap")
+@value @cpp("janus::SortedMap")
 struct SortedMap[K: Ord, V] {
     func new() -> SortedMap[K, V]
     func from[S: Iterable[(K, V)]](pairs: S) -> SortedMap[K, V]
@@ -79,9 +79,10 @@ struct SortedMap[K: Ord, V] {
     @changes func pop_last(self) -> ?(K, V)
 }
 
-@cpp("janus::Set")
+@value @cpp("janus::Set")
 struct Set[T: Hash] {
     func new() -> Set[T]
+    func from[S: Iterable[T]](items: S) -> Set[T]
     func init() -> Set[T]
     @cpp("with_allocator") func init(allocator: Allocator) -> Set[T]
     @property func len(self) -> i64
@@ -100,7 +101,7 @@ struct Set[T: Hash] {
     @changes func clear(self)
 }
 
-@cpp("janus::Deque")
+@value @cpp("janus::Deque")
 struct Deque[T] {
     func new() -> Deque[T]
     func init() -> Deque[T]
@@ -123,7 +124,7 @@ struct Deque[T] {
     @changes func clear(self)
 }
 
-@cpp("janus::PriorityQueue")
+@value @cpp("janus::PriorityQueue")
 struct PriorityQueue[T: Ord] {
     func new() -> PriorityQueue[T]
     func from[S: Iterable[T]](items: S) -> PriorityQueue[T]

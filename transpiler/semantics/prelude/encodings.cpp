@@ -10,7 +10,7 @@ error DecodeError { Invalid { place: String, problem: String } }
 extern func DecodeError.message() -> String = "message"
 error JsonError { Syntax { position: i64, message: String } }
 
-@cpp("janus::JsonValue")
+@value @cpp("janus::JsonValue")
 struct JsonValue {
     @property func is_null(self) -> bool
     @property func kind(self) -> String
@@ -50,7 +50,7 @@ extern func crypto.random(count: i64) -> Bytes = "janus::crypto_random"
 extern func uuid.v4() -> String = "janus::uuid_v4"
 extern func uuid.v7() -> String = "janus::uuid_v7"
 
-@cpp("janus::Url")
+@value @cpp("janus::Url")
 struct Url {
     scheme: String, user: String, host: String, port: i64,
     path: String, query: String, fragment: String,

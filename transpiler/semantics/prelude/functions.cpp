@@ -32,12 +32,24 @@ extern func iter.take[T, S: Iterable[T]](items: S, count: i64) -> Iter[T] = "jan
 extern func iter.skip[T, S: Iterable[T]](items: S, count: i64) -> Iter[T] = "janus::iter_skip"
 extern func iter.fold[T, A, S: Iterable[T]](items: S, start: A,
                                             f: fn(A, T) -> A) -> A = "janus::iter_fold"
+extern func mem.default_allocator() -> Allocator = "janus::Allocator"
+@waits extern func sleep(time: Duration) = "janus::sleep"
+@waits extern func time.sleep(ms: i64) = "janus::sleep_for"
+@waits extern func time.sleep(time: Duration) = "janus::sleep"
+)JANUS";
+}
+
+/// The classes and cases of characters and bytes.
+std::string_view prelude_characters()
+{
+    return R"JANUS(
 extern func is_digit(c: char) -> bool = "janus::characters::is_ascii_digit"
 extern func is_digit(c: char, radix: i64) -> bool = "janus::characters::is_digit"
 extern func to_digit(c: char) -> ?i64 = "janus::characters::to_digit"
 extern func to_digit(c: char, radix: i64) -> ?i64 = "janus::characters::to_digit"
 extern func is_alphabetic(c: char) -> bool = "janus::characters::is_alphabetic"
 extern func is_alphanumeric(c: char) -> bool = "janus::characters::is_alphanumeric"
+extern func is_numeric(c: char) -> bool = "janus::characters::is_numeric"
 extern func is_uppercase(c: char) -> bool = "janus::characters::is_uppercase"
 extern func is_lowercase(c: char) -> bool = "janus::characters::is_lowercase"
 extern func is_whitespace(c: char) -> bool = "janus::characters::is_whitespace"
@@ -55,10 +67,17 @@ extern func to_uppercase(c: char) -> char = "janus::characters::to_uppercase"
 extern func to_lowercase(c: char) -> char = "janus::characters::to_lowercase"
 extern func to_ascii_uppercase(c: char) -> char = "janus::characters::to_ascii_uppercase"
 extern func to_ascii_lowercase(c: char) -> char = "janus::characters::to_ascii_lowercase"
-extern func mem.default_allocator() -> Allocator = "janus::Allocator"
-@waits extern func sleep(time: Duration) = "janus::sleep"
-@waits extern func time.sleep(ms: i64) = "janus::sleep_for"
-@waits extern func time.sleep(time: Duration) = "janus::sleep"
+extern func u8.is_ascii(b: u8) -> bool = "janus::characters::is_ascii"
+extern func u8.is_ascii_digit(b: u8) -> bool = "janus::characters::is_ascii_digit"
+extern func u8.is_ascii_hexdigit(b: u8) -> bool = "janus::characters::is_ascii_hexdigit"
+extern func u8.is_ascii_alphabetic(b: u8) -> bool = "janus::characters::is_ascii_alphabetic"
+extern func u8.is_ascii_alphanumeric(b: u8) -> bool = "janus::characters::is_ascii_alphanumeric"
+extern func u8.is_ascii_uppercase(b: u8) -> bool = "janus::characters::is_ascii_uppercase"
+extern func u8.is_ascii_lowercase(b: u8) -> bool = "janus::characters::is_ascii_lowercase"
+extern func u8.is_ascii_punctuation(b: u8) -> bool = "janus::characters::is_ascii_punctuation"
+extern func u8.is_ascii_whitespace(b: u8) -> bool = "janus::characters::is_ascii_whitespace"
+extern func u8.to_ascii_uppercase(b: u8) -> u8 = "janus::characters::byte_to_ascii_uppercase"
+extern func u8.to_ascii_lowercase(b: u8) -> u8 = "janus::characters::byte_to_ascii_lowercase"
 )JANUS";
 }
 

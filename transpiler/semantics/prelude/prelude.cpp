@@ -37,6 +37,18 @@ void declare_part(Environment& environment, Declarations& declarations, std::str
                    parse_part(environment, std::move(name), text), false, false);
 }
 
+/// Declares a part whose free functions, as far as they return a value, change nothing that a
+/// program could rely on.
+void declare_computations(Environment& environment, Declarations& declarations, std::string name,
+                          std::string_view text)
+{
+    auto& functions = environment.program.functions;
+    std::size_t const first = functions.size();
+    declare_part(environment, declarations, std::move(name), text);
+    for (std::size_t at = first; at < functions.size(); ++at)
+        functions[at].only_computes = true;
+}
+
 } // namespace
 
 void declare_prelude(Environment& environment, Declarations& declarations)
@@ -44,18 +56,19 @@ void declare_prelude(Environment& environment, Declarations& declarations)
     declare_part(environment, declarations, "prelude types", prelude_types());
     declare_part(environment, declarations, "prelude values", prelude_values());
     declare_part(environment, declarations, "prelude collections", prelude_collections());
-    declare_part(environment, declarations, "prelude functions", prelude_functions());
+    declare_computations(environment, declarations, "prelude functions", prelude_functions());
+    declare_computations(environment, declarations, "prelude characters", prelude_characters());
     declare_part(environment, declarations, "prelude actors", prelude_actors());
-    declare_part(environment, declarations, "prelude numbers", prelude_numbers());
-    declare_part(environment, declarations, "prelude durations", prelude_durations());
-    declare_part(environment, declarations, "prelude arithmetic", prelude_arithmetic());
+    declare_computations(environment, declarations, "prelude numbers", prelude_numbers());
+    declare_computations(environment, declarations, "prelude durations", prelude_durations());
+    declare_computations(environment, declarations, "prelude arithmetic", prelude_arithmetic());
     declare_part(environment, declarations, "prelude C style", prelude_c_style());
     declare_part(environment, declarations, "prelude C style handles", prelude_c_style_handles());
     declare_part(environment, declarations, "prelude files", prelude_files());
     declare_part(environment, declarations, "prelude net", prelude_net());
     declare_part(environment, declarations, "prelude http types", prelude_http_types());
     declare_part(environment, declarations, "prelude http", prelude_http());
-    declare_part(environment, declarations, "prelude encodings", prelude_encodings());
+    declare_computations(environment, declarations, "prelude encodings", prelude_encodings());
     find_builtins(environment);
     resolve_signatures(environment, declarations);
     add_shared_methods(environment,

@@ -26,6 +26,7 @@ std::string_view prelude_net();
 std::string_view prelude_http_types();
 std::string_view prelude_http();
 std::string_view prelude_functions();
+std::string_view prelude_characters();
 std::string_view prelude_actors();
 
 /// Gives the collections the methods of `shared`, which is the parsed `prelude_shared_methods()`.

@@ -26,6 +26,7 @@ struct Adapters {
     func enumerate(self) -> Adapted[(i64, Item)]
     func zip[U, S: Iterable[U]](self, other: S) -> Adapted[(Item, U)]
     @yields func chain[S: Iterable[Item]](self, other: S) -> Adapted[Item]
+    @yields func rev(self) -> Adapted[Item]
 
     @waitable func each(self, f: fn(Item) -> void)
     @waitable func fold[A](self, start: A, f: fn(A, Item) -> A) -> A
@@ -35,6 +36,7 @@ struct Adapters {
     @waitable func find(self, f: fn(Item) -> bool) -> ?Item
     @yields @waitable func find_map[U](self, f: fn(Item) -> ?U) -> ?U
     @yields @waitable func position(self, f: fn(Item) -> bool) -> ?i64
+    @yields func last(self) -> ?Item
     func contains(self, value: Item) -> bool where Item: Eq
     @yields func count(self) -> i64
     @yields @waitable func count(self, f: fn(Item) -> bool) -> i64
@@ -47,6 +49,7 @@ struct Adapters {
     @yields @waitable func max_by_key[K: Ord](self, f: fn(Item) -> K) -> ?Item
 
     func to_list(self) -> [Item]
+    @yields func try_collect[U, E, S: Iterable[Result[U, E]]](self: S) -> Result[[U], E]
     @yields func to_set(self) -> Set[Item] where Item: Hash
     @yields func to_map[A: Hash, B, S: Iterable[(A, B)]](self: S) -> HashMap[A, B]
     @yields @waitable func partition(self, f: fn(Item) -> bool) -> ([Item], [Item])

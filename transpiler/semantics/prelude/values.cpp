@@ -8,7 +8,7 @@ std::string_view prelude_values()
 error ParseError { Empty, Invalid, OutOfRange }
 error ConvertError { OutOfRange }
 
-@cpp("janus::String")
+@value @cpp("janus::String")
 struct String {
     @property func len(self) -> i64
     @property func length(self) -> i64
@@ -26,6 +26,7 @@ struct String {
     func last_index_of(self, text: String) -> ?i64
     @cpp("last_index_of") func lastIndexOf(self, text: String) -> ?i64
     func equals_ignore_case(self, text: String) -> bool
+    @yields func eq_ignore_ascii_case(self, text: String) -> bool
     func substring(self, start: i64) -> String
     func substring(self, start: i64, stop: i64) -> String
     func slice(self, start: i64) -> String
@@ -34,6 +35,8 @@ struct String {
     @cpp("to_upper") func toUpper(self) -> String
     func to_lower(self) -> String
     @cpp("to_lower") func toLower(self) -> String
+    @yields func to_ascii_uppercase(self) -> String
+    @yields func to_ascii_lowercase(self) -> String
     func trim(self) -> String
     func trim_start(self) -> String
     @cpp("trim_start") func trimStart(self) -> String
@@ -63,7 +66,7 @@ struct String {
     @cpp("to_float") func toFloat(self) -> f64 ! ParseError
 }
 
-@cpp("janus::Bytes")
+@value @cpp("janus::Bytes")
 struct Bytes {
     func new() -> Bytes
     @property func len(self) -> i64
@@ -77,7 +80,7 @@ struct Bytes {
     func to_string(self) -> String
 }
 
-@cpp("janus::Timestamp")
+@value @cpp("janus::Timestamp")
 struct Timestamp {
     @cpp("from_milliseconds") func from_millis(count: i64) -> Timestamp
     func from_seconds(count: i64) -> Timestamp
@@ -96,11 +99,14 @@ struct Timestamp {
     @yields @property func millisecond(self) -> i64
 }
 
-@cpp("janus::Duration")
+@value @cpp("janus::Duration")
 struct Duration {
     @property func micros(self) -> i64
     @property func millis(self) -> i64
     @property func seconds(self) -> i64
+    @yields @property func minutes(self) -> i64
+    @yields @property func hours(self) -> i64
+    @yields @property func days(self) -> i64
 }
 
 @cpp("janus::Allocator")
@@ -115,17 +121,19 @@ struct Arena {
     func deinit(self)
 }
 
-@cpp("janus::Option")
+@value @cpp("janus::Option")
 struct Option[T] {
     func unwrap(self) -> T
     func unwrap_or(self, otherwise: T) -> T
     @property func is_some(self) -> bool
     @property func is_none(self) -> bool
     @waitable func map[U](self, f: fn(T) -> U) -> ?U
+    @yields @waitable func map_or[U](self, otherwise: U, f: fn(T) -> U) -> U
     @waitable func and_then[U](self, f: fn(T) -> ?U) -> ?U
     @waitable func filter(self, f: fn(T) -> bool) -> ?T
     @yields func expect(self, message: String) -> T
     @yields @waitable func unwrap_or_else(self, f: fn() -> T) -> T
+    @yields @cpp("or_option") func or(self, other: ?T) -> ?T
     @yields @waitable func or_else(self, f: fn() -> ?T) -> ?T
     @yields @waitable func is_some_and(self, f: fn(T) -> bool) -> bool
     @yields func ok_or[E](self, error: E) -> Result[T, E]
@@ -134,7 +142,7 @@ struct Option[T] {
     @yields @changes func take(self) -> ?T
 }
 
-@cpp("janus::Result")
+@value @cpp("janus::Result")
 struct Result[T, E] {
     @property func is_ok(self) -> bool
     @property func is_err(self) -> bool
@@ -148,6 +156,7 @@ struct Result[T, E] {
     @yields func err(self) -> ?E
     @yields @waitable func is_ok_and(self, f: fn(T) -> bool) -> bool
     @yields @waitable func map[U](self, f: fn(T) -> U) -> Result[U, E]
+    @yields @waitable func map_or[U](self, otherwise: U, f: fn(T) -> U) -> U
     @yields @waitable func map_err[F](self, f: fn(E) -> F) -> Result[T, F]
     @yields @waitable func and_then[U](self, f: fn(T) -> Result[U, E]) -> Result[U, E]
     @yields @waitable func or_else[F](self, f: fn(E) -> Result[T, F]) -> Result[T, F]

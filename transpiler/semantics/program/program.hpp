@@ -65,8 +65,9 @@ struct Struct : Entity {
     std::vector<TypeParameter> generics;
     std::deque<Field> fields;
     std::vector<Function*> methods;
-    bool builtin = false; // of the prelude: a runtime class with `cpp_name`
-    bool implied = false; // nobody declared it, nor wrote its type parameters
+    bool builtin = false;  // of the prelude: a runtime class with `cpp_name`
+    bool is_value = false; // builtin: copies are independent, unlike those of a handle
+    bool implied = false;  // nobody declared it, nor wrote its type parameters
 };
 
 struct Case {
@@ -132,6 +133,7 @@ struct Function : Entity {
     bool error_matters = true;         // W0008 says that nobody looks at it
     bool property = false;             // builtin: may be read without parentheses
     bool yields = false;               // builtin: a program's function of this name wins over it
+    bool only_computes = false;        // builtin, free: a call is useless without its result
     bool uses_variables = false;       // of modules, or calls what does
     bool named = false;                // something calls it, or passes it on
     bool task_body = false;            // a `spawn do`: an error that escapes is the task's failure
