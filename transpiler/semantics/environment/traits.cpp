@@ -135,7 +135,7 @@ bool equal_values(Environment const& environment, TypeRef type, Seen& seen)
 
 bool ordered(Environment const& environment, TypeRef type)
 {
-    if (is_numeric(type) || type->kind == TypeKind::character)
+    if (is_numeric(type) || type->kind == TypeKind::character || type->kind == TypeKind::boolean)
         return true;
     if (type->kind == TypeKind::parameter)
         return has_bound(type, environment.builtins.ord) ||
@@ -145,7 +145,8 @@ bool ordered(Environment const& environment, TypeRef type)
                            [&](TypeRef part) { return ordered(environment, part); });
     if (implements_itself(environment, type, environment.builtins.ord))
         return true;
-    if (type->kind == TypeKind::unique || type->kind == TypeKind::option)
+    if (type->kind == TypeKind::unique || type->kind == TypeKind::option ||
+        type->structure == environment.builtins.list)
         return ordered(environment, type->arguments[0]);
     if (type->kind == TypeKind::variants)
         return type->variants->payload_free && !is_flags(type);
