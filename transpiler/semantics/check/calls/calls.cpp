@@ -82,6 +82,13 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
     Symbol const symbol = body_.context.scope->find(name.text);
     if (symbol.kind == SymbolKind::functions) {
         Function const* first = symbol.functions->front();
+        // The module's own functions hide the library's only if they take such arguments.
+        if (Symbol const library = environment_.prelude.find_own(name.text);
+            first->module && library.kind == SymbolKind::functions &&
+            !parts_.methods.any_takes(*symbol.functions, arguments) &&
+            parts_.methods.any_takes(*library.functions, arguments))
+            return parts_.function_calls.call_overloads(*library.functions, arguments, expected, {},
+                                                        name.text);
         // The module's own functions win over the language's; the prelude's do not.
         if (first->module || first->kind != FunctionKind::builtin)
             return parts_.function_calls.call_overloads(*symbol.functions, arguments, expected, {},

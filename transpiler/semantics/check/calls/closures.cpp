@@ -112,10 +112,10 @@ Expr* Closures::closure(ast::Closure const& expression, TypeRef expected)
     body_.push_frame(frame);
     Want const want = frame.result ? parts_.statements.want_of_body(frame.result) : Want::value;
     Expr* body = parts_.statements.block(*expression.body, want, frame.result);
+    TypeRef const result = closure_result(frame, body, expression.result || shaped);
     body_.pop_frame();
     body_.scopes.pop();
     body_.null_tests.leave_closure(tested);
-    TypeRef const result = closure_result(frame, body, expression.result || shaped);
     if (!unpacked.empty()) {
         auto* outer = node<Block>(ExprKind::block, expression.span, body->type);
         outer->statements = list(unpacked);

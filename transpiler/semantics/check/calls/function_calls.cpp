@@ -43,6 +43,9 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
         return as_argument(check_as(written, type));
     if (parameter.type->kind == TypeKind::function && !parameter.type->flag)
         return function_argument(function, written, type);
+    if (function.kind == FunctionKind::builtin && function.owner == environment_.string() &&
+        parameter.type == function.owner)
+        return text_argument(written);
     bool const time = parameter.name == "timeout" || parameter.name == "milliseconds";
     Expr* value = time && !function.module ? parts_.expressions.check_time(written, true)
                                            : check_as(written, type);

@@ -57,6 +57,8 @@ private:
     /// Reports the misfit, and keeps the call's open type parameters from being reported as well.
     void abandon(Function const& function, Substitution const& substitution, Misfit const& misfit,
                  Span span);
+    /// Checks a text that is given to a method of `String`. A character may stand for it.
+    Expr* text_argument(ast::Expr const* written);
     /// Returns `fn(A, B) -> R` for `fn((A, B)) -> R` if the tuple has so many parts, and otherwise
     /// the function type itself.
     TypeRef spread_to(TypeRef function, std::size_t parameters);

@@ -47,8 +47,11 @@ Substitution FunctionCalls::instantiate(Function const& function, TypeRef owner,
         substitution[function.generics[at].type->number] = variable;
         variables.push_back(variable);
     }
-    if (owner && function.kind == FunctionKind::builtin && function.owner && !function.is_static)
+    if (owner && function.kind == FunctionKind::builtin && function.owner && !function.is_static) {
         match_receiver(function, substitution, owner, span);
+        // The receiver's elements are fixed, whereas the result can be widened to what is expected.
+        infer_elements(function, substitution);
+    }
     return substitution;
 }
 

@@ -7,6 +7,7 @@
 #include "semantics/program/substitute.hpp"
 
 #include <fmt/format.h>
+#include <utility>
 
 namespace janus::semantics {
 
@@ -43,6 +44,8 @@ std::optional<FunctionCalls::Misfit> FunctionCalls::infer_elements(Function cons
             return Misfit{"a collection", given};
         bool const wants_pairs = wanted->kind == TypeKind::tuple && wanted->open &&
                                  resolve(element)->kind != TypeKind::tuple;
+        if (wanted->kind == TypeKind::result && resolve(element)->kind != TypeKind::result)
+            return Misfit{"a collection of results", given};
         if (!inference_.unify(wanted, element))
             return Misfit{"a collection of " + (wants_pairs ? "tuples" : show(wanted)), given};
     }
@@ -52,12 +55,26 @@ std::optional<FunctionCalls::Misfit> FunctionCalls::infer_elements(Function cons
 void FunctionCalls::abandon(Function const& function, Substitution const& substitution,
                             Misfit const& misfit, Span span)
 {
-    report(Diagnostic{Code::S2001, span,
-                      fmt::format("{} needs {}, found {}", quoted(function.name), misfit.wanted,
-                                  show(misfit.found))});
+    Diagnostic problem{Code::S2001, span,
+                       fmt::format("{} needs {}, found {}", quoted(function.name), misfit.wanted,
+                                   show(misfit.found))};
+    if (misfit.found->kind == TypeKind::result && function.name == "flat_map")
+        problem.suggest("add `.ok()` to leave out the errors");
+    report(std::move(problem));
     for (auto const& [parameter, type] : substitution)
         if (inference_.is_variable(resolve(type), VariableKind::any))
             inference_.bind(resolve(type), environment_.error_type());
+}
+
+Expr* FunctionCalls::text_argument(ast::Expr const* written)
+{
+    TypeRef const text = environment_.string();
+    Expr* const value = written->kind == ast::ExprKind::char_literal
+                            ? check_as(written, scalar(TypeKind::character))
+                            : check(written, text);
+    if (resolve(value->type)->kind == TypeKind::character)
+        return intrinsic(Intrinsic::to_text, {value}, text, value->span);
+    return coerce(value, text);
 }
 
 TypeRef FunctionCalls::spread_to(TypeRef function, std::size_t parameters)

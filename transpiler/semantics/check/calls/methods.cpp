@@ -5,6 +5,7 @@
 #include "semantics/program/substitute.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace janus::semantics {
 
@@ -84,19 +85,64 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
         return call_one_of(methods, receiver, name, arguments, expected);
     if (Expr* made = value_method(receiver, name, arguments))
         return made;
-    // UFCS: a free function that takes the receiver first.
-    std::vector<Function*> const fitting = functions_taking(type, name.text);
-    if (!fitting.empty()) {
-        Function* chosen = parts_.overloads.choose(fitting, arguments, name.text);
-        return chosen ? parts_.function_calls.call_function(*chosen, arguments, expected, {})
-                      : error_node(arguments.span);
-    }
-    if (Expr* made = parts_.library_calls.intrinsic_method(receiver, name, arguments))
+    if (Expr* made = call_free_function(receiver, name, arguments, expected))
         return made;
     if (Expr* whole = parts_.narrowing.as_declared(receiver); whole != receiver)
         return call_method(whole, name, arguments.on(whole), expected);
     check_unplaced(arguments);
     return parts_.members.no_member(receiver, name);
+}
+
+/// Calls a free function that takes the receiver first, or returns null if there is none. A
+/// function of the program hides those of the library only if it takes such arguments.
+Expr* Methods::call_free_function(Expr* receiver, ast::Name name, CallArguments const& arguments,
+                                  TypeRef expected)
+{
+    TypeRef const type = resolve(receiver->type);
+    std::vector<Function*> fitting = functions_taking(type, name.text);
+    if (!any_takes(fitting, arguments)) {
+        std::vector<Function*> library =
+            functions_taking(type, environment_.prelude.find_own(name.text));
+        if (Function* own = type->kind == TypeKind::u8 ? of_number(type, name.text) : nullptr)
+            library.push_back(own);
+        if (any_takes(library, arguments))
+            fitting = std::move(library);
+        else if (Expr* made = parts_.library_calls.intrinsic_method(receiver, name, arguments))
+            return made;
+        else if (fitting.empty())
+            fitting = std::move(library);
+    }
+    return fitting.empty()
+               ? nullptr
+               : parts_.function_calls.call_overloads(fitting, arguments, expected, {}, name.text);
+}
+
+bool Methods::any_takes(std::vector<Function*> const& functions, CallArguments const& arguments)
+{
+    return std::ranges::any_of(functions, [&](Function const* function) {
+        std::vector<ast::Argument const*> placed;
+        return parts_.function_calls.place_arguments(*function, arguments, placed);
+    });
+}
+
+Function* Methods::of_number(TypeRef type, std::string_view name) const
+{
+    auto const& library = environment_.prelude.functions;
+    auto const found = library.find(to_string(type) + "." + std::string(name));
+    return found == library.end() ? nullptr : found->second.front();
+}
+
+/// Widens the error of a result to the one that `expected` has, if it fits.
+Expr* Methods::with_expected_error(Expr* result, TypeRef expected)
+{
+    if (!expected || resolve(expected)->kind != TypeKind::result)
+        return result;
+    TypeRef const own = resolve(result->type);
+    TypeRef const error = resolve(resolve(expected)->arguments[1]);
+    if (!is_error_type(resolve(own->arguments[1])) || resolve(own->arguments[1]) == error ||
+        !parts_.coercions.error_fits(own->arguments[1], error))
+        return result;
+    return convert(Conversion::result_error, result, environment_.result(own->arguments[0], error));
 }
 
 /// Returns whether the call means something other than the library's method of that name: a
@@ -126,6 +172,9 @@ Expr* Methods::call_one_of(std::vector<Function*> const& methods, Expr* receiver
         return not_dynamic(*chosen, type, name);
     CallArguments placed = arguments;
     placed.receiver = parts_.members.elements_of(receiver, *chosen, arguments.span);
+    // The function of `and_then` may fail with anything that the whole expression may fail with.
+    if (type->kind == TypeKind::result && !chosen->module && chosen->name == "and_then")
+        placed.receiver = with_expected_error(placed.receiver, expected);
     return parts_.function_calls.call_function(*chosen, placed, expected, {});
 }
 

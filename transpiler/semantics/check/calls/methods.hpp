@@ -25,8 +25,16 @@ public:
     /// `Type.function(…)`, `Type.Case(…)`, `void.ok()`.
     Expr* call_static(TypeRef type, CallArguments const& arguments, ast::Name name,
                       TypeRef expected);
+    /// Returns what the prelude declares for one type of number, such as `f64.NAN` or
+    /// `u8.is_ascii`, or null.
+    Function* of_number(TypeRef type, std::string_view name) const;
+    /// Returns whether the number and the names of the arguments suit one of the functions.
+    bool any_takes(std::vector<Function*> const& functions, CallArguments const& arguments);
 
 private:
+    Expr* call_free_function(Expr* receiver, ast::Name name, CallArguments const& arguments,
+                             TypeRef expected);
+    Expr* with_expected_error(Expr* result, TypeRef expected);
     bool holds_function(TypeRef type, Field const& field);
     bool finds_method(TypeRef type, std::string_view name);
     Expr* call_one_of(std::vector<Function*> const& methods, Expr* receiver, ast::Name name,

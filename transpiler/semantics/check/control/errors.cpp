@@ -6,6 +6,19 @@
 
 namespace janus::semantics {
 
+static Diagnostic cannot_leave_closure(Span span, bool is_option)
+{
+    if (is_option)
+        return Diagnostic{Code::S2001, span,
+                          "`?` returns from the closure, whose result is not known to be an option"}
+            .suggest("give a default with `??`, or write a `for` loop");
+    return Diagnostic{
+        Code::S2001, span,
+        "`?` returns from the closure, whose result is not known to be an error union"}
+        .suggest("let the closure return the result, as in `xs.map(|x| f(x)).try_collect()?`, or "
+                 "write a `for` loop");
+}
+
 Expr* Errors::propagate(ast::Wrapped const& expression)
 {
     return propagated(parts_.channels.check_fallible(expression.operand), expression.span);
@@ -30,6 +43,8 @@ Expr* Errors::propagated(Expr* operand, Span span)
         return made;
     }
     TypeRef const result = frame && frame->result ? resolve(frame->result) : nullptr;
+    if (frame && frame->closure && (!result || result->kind != type->kind))
+        return fail(cannot_leave_closure(span, made->option));
     if (made->option) {
         if (!result || result->kind != TypeKind::option)
             return fail(Diagnostic{Code::S2001, span,

@@ -59,6 +59,14 @@ Expr* Operators::comparison(BinaryOp op, Expr* left, Expr* right, Span span, Spa
     bool const order = op != BinaryOp::equal && op != BinaryOp::not_equal;
     if (!(order ? make_ordered(left, right) : make_equal(left, right)))
         return bad_operands(op, written[0], written[1], span);
+    // C++ compilers warn of `a < true` and `!a < b`, so bools are ordered by `compare`.
+    if (order && resolve(left->type)->kind == TypeKind::boolean) {
+        TypeRef const number = scalar(TypeKind::i64);
+        left = call_builtin(*environment_.prelude.functions.at("compare").front(), {left, right},
+                            number, span);
+        as<Call>(*left).type_arguments = list(std::vector{right->type});
+        right = node<Integer>(ExprKind::integer, span, number);
+    }
     // Against `null` only the option itself is looked at, not what it holds.
     bool const against_null = left->kind == ExprKind::none || right->kind == ExprKind::none;
     if (!order && !against_null)

@@ -100,6 +100,15 @@ static Conversion wrapping(TypeRef wanted)
     return wanted->kind == TypeKind::option ? Conversion::some : Conversion::ok;
 }
 
+/// Returns whether `option` is what the current closure must return, and its content is still
+/// unknown. A result is not wrapped there, because `filter_map` would take an error for a match.
+bool Coercions::is_open_closure_result(TypeRef option)
+{
+    Frame const* frame = body_.frames.empty() ? nullptr : body_.frames.back();
+    return frame && frame->closure && frame->result && resolve(frame->result) == option &&
+           inference_.is_variable(resolve(option->arguments[0]), VariableKind::any);
+}
+
 Expr* Coercions::try_coerce(Expr* expression, TypeRef expected)
 {
     TypeRef const from = resolve(expression->type);
@@ -108,9 +117,8 @@ Expr* Coercions::try_coerce(Expr* expression, TypeRef expected)
         give_up(expression->type);
     if (from->kind == TypeKind::error)
         give_up(expected);
-    if (from == to || from->kind == TypeKind::error || to->kind == TypeKind::error)
-        return expression;
-    if (from->kind == TypeKind::never)
+    if (from == to || from->kind == TypeKind::error || to->kind == TypeKind::error ||
+        from->kind == TypeKind::never)
         return expression;
     bool const floating = is_float(to) || inference_.is_variable(to, VariableKind::floating);
     if (floating && inference_.is_variable(from, VariableKind::integer))
@@ -122,7 +130,8 @@ Expr* Coercions::try_coerce(Expr* expression, TypeRef expected)
             return convert(wrapping(to), inner, to);
     if (to->kind == TypeKind::option && from->kind != TypeKind::option &&
         !inference_.is_variable(from, VariableKind::any)) {
-        Expr* inner = try_coerce(expression, to->arguments[0]);
+        bool const hides_error = from->kind == TypeKind::result && is_open_closure_result(to);
+        Expr* inner = hides_error ? nullptr : try_coerce(expression, to->arguments[0]);
         return inner ? convert(Conversion::some, inner, to) : nullptr;
     }
     if (to->kind == TypeKind::result && from->kind != TypeKind::result &&
@@ -211,6 +220,12 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
                        "expected " + show(expected) + ", found " + show(expression->type)};
     if (to->kind == TypeKind::boolean && from->kind == TypeKind::option)
         problem.suggest("test it with `!= null`, or take it out with `if let Some(x) = …`");
+    else if (from->kind == TypeKind::result && to->kind == TypeKind::option)
+        problem.suggest("add `.ok()` to turn an error into `null`");
+    else if (from->kind == TypeKind::function && to->kind == TypeKind::function &&
+             resolve(from->arguments.back())->kind == TypeKind::result &&
+             resolve(to->arguments.back())->kind == TypeKind::option)
+        problem.suggest("call it in a closure, and add `.ok()` to turn an error into `null`");
     else if (is_numeric(from) && is_numeric(to))
         problem.suggest("convert it with `as " + to_string(to) + "`");
     else if (to->kind == TypeKind::unique && could_become(from, to->arguments[0]))
@@ -222,6 +237,8 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
     else if (to->kind == TypeKind::structure && to->structure == environment_.builtins.string &&
              from->kind != TypeKind::void_)
         problem.suggest("write `$\"{…}\"` to make text of it");
+    if (to->kind == TypeKind::option && is_open_closure_result(to))
+        inference_.give_up(to, environment_.error_type());
     parts_.narrowing.explain_null(problem, expression);
     return fail(std::move(problem));
 }

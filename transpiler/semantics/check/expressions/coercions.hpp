@@ -37,6 +37,7 @@ public:
     Expr* dynamic_reference(ast::Unary const& expression, TypeRef type);
 
 private:
+    bool is_open_closure_result(TypeRef option);
     Expr* coerce_handle(Expr* expression, TypeRef from, TypeRef to);
     Expr* with_result(Expr* function, TypeRef result);
 };
