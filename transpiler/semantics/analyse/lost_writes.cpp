@@ -285,7 +285,8 @@ void LostWriteFinder::visit(Expr*& slot)
         check_copied_objects(call);
         // The length does not show a write to an element.
         if (call.function->kind == FunctionKind::builtin && call.function->name == "len" &&
-            call.arguments[0]->kind == ExprKind::local)
+            call.arguments[0]->kind == ExprKind::local &&
+            !copies_.contains(as<LocalRef>(*call.arguments[0]).local))
             return;
         for (Expr const* argument : changed_arguments(call))
             assigned_ = changed_local(*argument);
