@@ -6,6 +6,7 @@
 #include <janus/actor_ref.hpp>
 #include <janus/detail/message/asking.hpp>
 #include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/external_request.hpp>
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/values/panic.hpp>
 
@@ -143,6 +144,16 @@ bool defer_timer(AnswerSlot const& slot, std::int64_t deadline) noexcept
     return worker->put_off_timer(cell);
 }
 
+void post_external_request(AnswerSlot& slot, Address to, Envelope* envelope, Duration timeout)
+{
+    if (to.cell == nullptr) {
+        drop_undelivered(to, envelope, Delivery::dead);
+        return;
+    }
+    slot.deadline = to.cell->runtime->elapsed_milliseconds() + timeout.millis();
+    post_request(to, envelope, slot);
+}
+
 void wait_for_answer(AnswerSlot& slot, Address to, Envelope* envelope, Duration timeout)
 {
     if (this_thread().worker != nullptr) {
@@ -154,8 +165,7 @@ void wait_for_answer(AnswerSlot& slot, Address to, Envelope* envelope, Duration 
     }
     Runtime& runtime = *to.cell->runtime;
     slot.listener = &runtime;
-    slot.deadline = runtime.elapsed_milliseconds() + timeout.millis();
-    post_request(to, envelope, slot);
+    post_external_request(slot, to, envelope, timeout);
     runtime.block_until([&] { return slot.is_answered(); }, slot.deadline);
     // Somebody may be answering right now; that answer is then complete in a moment.
     if (!slot.is_answered()) {

@@ -1,0 +1,236 @@
+#pragma once
+// Connects Janus with coroutines of Boost.Asio: `async_ask` awaits an actor in an Asio coroutine,
+// and `await_asio` awaits Asio in an actor. Neither blocks a thread, and neither runs code of one
+// side on a thread of the other. Asio's contexts may have any number of threads.
+
+#include <chrono>
+#include <exception>
+#include <memory>
+#include <stdexcept>
+#include <type_traits>
+#include <utility>
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/strand.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
+#include <janus/actor_ref.hpp>
+#include <janus/detail/message/external_request.hpp>
+#include <janus/detail/seams/lock.hpp>
+#include <janus/detail/task/spawn_blocking.hpp>
+#include <janus/task.hpp>
+
+namespace janus {
+
+namespace detail {
+
+/// A request of an Asio coroutine. The coroutine waits for a timer that is set to the timeout, and
+/// the reply makes that timer expire at once.
+template <class T> class AsioRequest {
+public:
+    AsioRequest(boost::asio::any_io_executor const& executor, Duration timeout)
+        : timer_(executor, std::chrono::nanoseconds(timeout.nanoseconds()))
+    {
+        listener_->timer = &timer_;
+        listener_->self = listener_;
+        slot().listener = listener_.get();
+    }
+    AsioRequest(AsioRequest const&) = delete;
+    AsioRequest& operator=(AsioRequest const&) = delete;
+    ~AsioRequest()
+    {
+        {
+            LockGuard const guard(listener_->lock);
+            listener_->timer = nullptr;
+        }
+        if (!slot().is_answered()) {
+            abandon(slot());
+            slot().operations->fail(slot(), AskError{AskError::Cancelled{}});
+        }
+    }
+
+    AnswerSlot& slot() { return *listener_->owner.slot; }
+
+    /// Completes at the reply, at the timeout, or when Asio cancels the wait.
+    template <class Token> auto async_wait(Token token)
+    {
+        auto const initiate = [this](auto handler) {
+            // Another thread may resume the coroutine and destroy `this` before the lock is free.
+            std::shared_ptr<Listener> const listener = listener_;
+            LockGuard const guard(listener->lock);
+            listener->timer->async_wait(std::move(handler));
+        };
+        return boost::asio::async_initiate<Token, void(boost::system::error_code)>(initiate, token);
+    }
+
+    Result<T> take(bool was_cancelled)
+    {
+        if (was_cancelled && !slot().is_answered()) {
+            return AskError{AskError::Cancelled{}};
+        }
+        return listener_->owner.take();
+    }
+
+private:
+    struct Listener final : AnswerListener {
+        void answered() noexcept override
+        {
+            std::shared_ptr<Listener> const last_use = std::move(self);
+            LockGuard const guard(lock);
+            if (timer != nullptr) {
+                timer->expires_at(boost::asio::steady_timer::time_point());
+            }
+        }
+
+        SlotOwner<T> owner;
+        Lock lock;                                  // guards the pointer below and its timer
+        boost::asio::steady_timer* timer = nullptr; // null once the coroutine has stopped waiting
+        std::shared_ptr<Listener> self;             // keeps the listener alive until it is called
+    };
+
+    boost::asio::steady_timer timer_;
+    std::shared_ptr<Listener> const listener_ = std::make_shared<Listener>();
+};
+
+/// An Asio coroutine that an actor waits for.
+template <class T> class AsioJob final : public BlockingJob {
+public:
+    AsioJob(boost::asio::any_io_executor executor, boost::asio::awaitable<T> operation)
+        : executor_(std::move(executor)), operation_(std::move(operation))
+    {}
+
+    void start(std::shared_ptr<BlockingJob> const& self) override
+    {
+        auto const running = std::make_shared<Running>(std::static_pointer_cast<AsioJob>(self),
+                                                       std::exchange(executor_, {}));
+        running_ = running;
+        auto const on_completion = [running](std::exception_ptr failure) {
+            running->job->complete(std::move(failure));
+        };
+        boost::asio::co_spawn(
+            running->strand, perform(std::move(operation_), *this),
+            boost::asio::bind_cancellation_slot(running->cancellation.slot(), on_completion));
+    }
+    // Only a simulation calls this instead of `start`.
+    void run() noexcept override
+    {
+        complete(std::make_exception_ptr(std::logic_error("Asio cannot run in a simulation")));
+    }
+
+    /// Requests terminal cancellation of an unfinished job when the actor stops waiting for it.
+    struct CancelOnExit {
+        ~CancelOnExit() { job.cancel(); }
+        AsioJob& job;
+    };
+
+    T take()
+    {
+        if (failure_) {
+            std::rethrow_exception(std::exchange(failure_, nullptr));
+        }
+        if constexpr (!std::is_void_v<T>) {
+            return std::move(*value_);
+        }
+    }
+
+private:
+    // Only Asio's handlers own this, so that the strand does not outlive its context.
+    struct Running {
+        Running(std::shared_ptr<AsioJob> started, boost::asio::any_io_executor const& executor)
+            : job(std::move(started)), strand(executor)
+        {}
+        // A context that is destroyed drops its handlers without calling them.
+        ~Running()
+        {
+            if (!job->is_finished()) {
+                job->complete(std::make_exception_ptr(
+                    boost::system::system_error(boost::asio::error::operation_aborted)));
+            }
+        }
+
+        std::shared_ptr<AsioJob> job;
+        boost::asio::strand<boost::asio::any_io_executor> strand;
+        boost::asio::cancellation_signal cancellation; // used only on the strand
+    };
+
+    static boost::asio::awaitable<void> perform(boost::asio::awaitable<T> operation, AsioJob& job)
+    {
+        if constexpr (std::is_void_v<T>) {
+            co_await std::move(operation);
+        } else {
+            T value = co_await std::move(operation);
+            job.value_.emplace(std::move(value));
+        }
+    }
+
+    void cancel()
+    {
+        std::shared_ptr<Running> const running = is_finished() ? nullptr : running_.lock();
+        if (running != nullptr) {
+            boost::asio::post(running->strand, [running] {
+                if (!running->job->is_finished()) {
+                    running->cancellation.emit(boost::asio::cancellation_type::terminal);
+                }
+            });
+        }
+    }
+
+    void complete(std::exception_ptr failure) noexcept
+    {
+        failure_ = std::move(failure);
+        finish();
+    }
+
+    boost::asio::any_io_executor executor_;
+    boost::asio::awaitable<T> operation_;
+    std::weak_ptr<Running> running_;
+    Option<UnitIfVoid<T>> value_;
+    std::exception_ptr failure_;
+};
+
+} // namespace detail
+
+/// Sends a request from an Asio coroutine, and yields the `Result` that `ActorRef::ask` would.
+/// The coroutine resumes on its own executor, and the request counts as work of that executor.
+/// Fails with `Timeout` after `timeout`, and with `Cancelled` if Asio cancels the coroutine. In
+/// both cases the handler may still have run. The actor's system must outlive the coroutine.
+template <class M, class Case>
+auto async_ask(ActorRef<M> actor, Case message, Duration timeout = default_ask_timeout)
+    -> boost::asio::awaitable<Result<typename detail::ReplyValue<Case>::type>>
+{
+    static_assert(detail::ProtocolFor<M, Case>::accepts, "the actor does not take this message");
+    boost::asio::any_io_executor const executor = co_await boost::asio::this_coro::executor;
+    detail::AsioRequest<typename detail::ReplyValue<Case>::type> request(executor, timeout);
+    detail::send_external_request(request.slot(), actor, std::move(message), timeout);
+    boost::system::error_code error;
+    auto const token = boost::asio::redirect_error(boost::asio::use_awaitable, error);
+    co_await request.async_wait(token);
+    co_return request.take(error.failed());
+}
+
+/// Runs `operation` on a new strand of `executor` while the calling actor, task or `main` waits.
+/// Yields its value or throws its exception. If the caller is cancelled or killed, the operation
+/// gets a terminal cancellation and is not waited for, so it must own everything that it uses.
+/// Stop the system before destroying the executor's context; an operation that is dropped with its
+/// context throws `boost::system::system_error`. In a grain the operation starts only after the
+/// earlier turns are stored. It cannot be simulated.
+template <class T>
+Task<T> await_asio(boost::asio::any_io_executor executor, boost::asio::awaitable<T> operation)
+{
+    auto const job =
+        std::make_shared<detail::AsioJob<T>>(std::move(executor), std::move(operation));
+    typename detail::AsioJob<T>::CancelOnExit const guard{*job};
+    detail::BlockingWait waiting(job);
+    co_await waiting;
+    co_return job->take();
+}
+
+} // namespace janus
