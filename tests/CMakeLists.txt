@@ -15,7 +15,7 @@ endif()
 set(folders ${JANUS_TEST_FOLDERS})
 if(NOT folders)
   set(folders unit runtime golden ui run conformance scenarios seed oracle fuzz examples docs driver
-    debugging cmake dev tidy sim soak crash net)
+    debugging cmake dev tidy sim soak crash net mixed)
 endif()
 
 find_package(Catch2 2.13 CONFIG REQUIRED)

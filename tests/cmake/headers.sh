@@ -15,7 +15,7 @@ compile() { # HEADER OPTION...
 
 compile janus/actor.hpp -M | tr ' ' '\n' >"$WORK/headers"
 grep -q 'janus/actor\.hpp$' "$WORK/headers"
-if grep -E '/(asio|beast|archive|fmt|tao|CLI)/|/sqlite3\.h$' "$WORK/headers"; then
+if grep -E '/(asio|beast|archive|serialization|fmt|tao|CLI)/|/sqlite3\.h$' "$WORK/headers"; then
     echo "janus/actor.hpp includes these, which generated code must not need"
     exit 1
 fi

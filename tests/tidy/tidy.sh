@@ -136,7 +136,8 @@ program: values seams observe scheduler message actor store grain transport sim 
 public_headers='
 values: box bytes deque error hash_map list option process result set string values version
 values: priority_queue sorted_map
-codec: codec
+codec: codec input_archive output_archive
+wire: boost_archives serialized
 json: json json_decode
 encoding: encoding
 seams: seams
@@ -254,7 +255,8 @@ check_libraries() {
         grep -v -e '^transpiler/syntax/parser\.cpp$' -e '^transpiler/syntax/grammar/' \
             -e '^tests/unit/grammar_test\.cpp$' |
         find_in_code '^ *#include *<tao/' 'PEGTL outside of parser.cpp and the grammar'
-    own_files runtime-lib/include -- .hpp | grep -v '^runtime-lib/include/janus/asio\.hpp$' |
+    own_files runtime-lib/include -- .hpp |
+        grep -vE '/janus/(asio|boost_archives|(in|out)put_archive|detail/codec/archive_shapes)\.' |
         find_in_code '^ *#include *<boost/(asio|beast|archive|serialization)' \
             'a public header with Asio or Boost.Serialization'
     own_files runtime-lib/include -- .hpp |

@@ -61,7 +61,7 @@ TEST_CASE_METHOD(Sending, "references, views and C++ types cannot be sent, funct
     CHECK(why_not_sendable(one(TypeKind::slice, i64())));
     CHECK(why_not_sendable(program.types.dyn(&trait)));
     CHECK(why_not_sendable(program.types.extern_type(&index)) ==
-          "`Index` is a C++ type that Janus knows nothing about");
+          "`Index` is a C++ type that is not declared `@serializable`");
     CHECK(why_not_sendable(builtin("List", {one(TypeKind::slice, i64())})));
     CHECK(why_not_sendable(structure("Job", one(TypeKind::slice, i64()))) ==
           "field `inner` of `Job`: `[]i64` is a view of somebody else's elements");

@@ -45,6 +45,7 @@ constexpr std::array headers{
     Header{"registry.hpp", " DelayedMessage cancel demonitor link monitor register_name send_after "
                            "trap_exits unlink unregister_name whereis "},
     Header{"select.hpp", " Selecting "},
+    Header{"serialized.hpp", " Serialized "},
     Header{"sorted_map.hpp", " SortedMap "},
     Header{"supervisor.hpp", " AutoShutdown Backoff ChildSpec ChildStatus Intensity Restart "
                              "Shutdown Strategy Supervisor SupervisorRef child pool start "},

@@ -162,7 +162,8 @@ std::string ModuleContext::spell(TypeRef type) const
     case TypeKind::supervisor_ref:
         return "janus::SupervisorRef";
     case TypeKind::extern_type:
-        return "janus::Foreign<" + type->extern_type->cpp_name + ">";
+        return (type->extern_type->serializable ? "janus::Serialized<" : "janus::Foreign<") +
+               type->extern_type->cpp_name + ">";
     case TypeKind::option:
         return "janus::Option<" + spell(arguments[0]) + ">";
     case TypeKind::result: {

@@ -5,6 +5,7 @@
 #include <cstring>
 #include <utility>
 
+#include <janus/detail/codec/archive_error.hpp>
 #include <janus/values/checked.hpp>
 
 #include "wire/fields.hpp"
@@ -280,7 +281,11 @@ void ValueReader::read_content(WireKind kind, ByteCursor& from, void* value, Wir
     if (!failed()) {
         element_kind_ = kind;
         element_from_ = &from;
-        type.make(value, 0, *this);
+        try {
+            type.make(value, 0, *this);
+        } catch (ArchiveError const& error) { // from the `load` of a C++ class
+            fail(error.what());
+        }
     }
 }
 

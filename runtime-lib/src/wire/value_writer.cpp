@@ -4,6 +4,8 @@
 #include <cstring>
 #include <utility>
 
+#include <janus/detail/codec/archive_error.hpp>
+
 #include "wire/fields.hpp"
 #include "wire/limits.hpp"
 #include "wire/references.hpp"
@@ -110,7 +112,11 @@ WireKind ValueWriter::write_value(void const* value, WireType const& type)
             return WireKind::null;
         }
         in_sequence_ = false;
-        type.show(value, *this);
+        try {
+            type.show(value, *this);
+        } catch (ArchiveError const& error) { // from the `save` of a C++ class
+            fail(error.what());
+        }
         return element_kind_;
     case WireForm::reply:
         write_reply(value, *type.answer);

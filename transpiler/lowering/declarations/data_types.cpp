@@ -6,6 +6,7 @@
 #include "lowering/declarations/trait_objects.hpp"
 #include "lowering/declarations/type_order.hpp"
 #include "lowering/values/operations.hpp"
+#include "semantics/program/sendable.hpp"
 
 #include <algorithm>
 #include <map>
@@ -141,8 +142,7 @@ private:
         made.name = module_.field(declared);
         made.stored_name = std::string(declared.name);
         made.type = field_type(module_, declared);
-        made.stored = !declared.transient && declared.type->kind != TypeKind::function &&
-                      declared.type->kind != TypeKind::extern_type;
+        made.stored = !declared.transient && !is_local_object(declared.type);
         made.local = !declared.transient && declared.type->kind == TypeKind::function;
         made.stored_as = std::string(declared.stored_as);
         lower_default(module_, declared, siblings, made);

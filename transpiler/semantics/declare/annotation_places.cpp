@@ -72,6 +72,13 @@ private:
         }
     }
 
+    void extern_(ast::Extern const& syntax)
+    {
+        if (syntax.extern_kind == ast::ExternKind::type)
+            return check(syntax.annotations, {"serializable"});
+        check(syntax.annotations, {"blocking", "requires", "simulable"});
+    }
+
     void declaration(ast::Decl const& syntax)
     {
         switch (syntax.kind) {
@@ -80,7 +87,7 @@ private:
         case ast::DeclKind::function:
             return function(ast::as<ast::Function>(syntax));
         case ast::DeclKind::extern_:
-            return check(syntax.annotations, {"blocking", "requires", "simulable"});
+            return extern_(ast::as<ast::Extern>(syntax));
         case ast::DeclKind::namespace_:
             check(syntax.annotations, {});
             return items(ast::as<ast::Namespace>(syntax).items);

@@ -245,11 +245,11 @@ void Declarer::supervisor(ast::Supervisor const& syntax)
     add(Declaration::Kind::supervisor)->supervisor = &made;
 }
 
-/// A C++ class that Janus holds without looking into it.
 void Declarer::extern_type(ast::Extern const& syntax)
 {
     ExternType& made = fill(environment_.program.extern_types.emplace_back(), syntax);
     made.cpp_name = cpp_name_of(syntax);
+    made.serializable = find_annotation(syntax.annotations, "serializable") != nullptr;
     Symbol symbol;
     symbol.kind = SymbolKind::extern_type;
     symbol.extern_type = &made;

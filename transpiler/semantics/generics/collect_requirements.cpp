@@ -146,7 +146,7 @@ void RequirementCollector::add(Actor& actor)
     for (Local* const parameter : actor.parameters) {
         require(need::Sendable{}, {parameter->type}, parameter->span);
         if (actor.grain)
-            require(need::Storable{}, {parameter->type}, parameter->span);
+            require(need::Storable{.is_key = true}, {parameter->type}, parameter->span);
         bind(*parameter);
     }
     for (Field const& field : actor.state) {

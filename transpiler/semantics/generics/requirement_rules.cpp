@@ -48,6 +48,9 @@ public:
         Problem found = because(why_not_storable(type_), Code::S3002, "cannot be stored");
         if (found && need.may_be_transient)
             found->suggest("write `@transient` before the field to leave it out");
+        if (!found && need.is_key)
+            return because(why_not_grain_key(environment_.types, type_), Code::S3002,
+                           "cannot be the key of a grain");
         return found;
     }
 

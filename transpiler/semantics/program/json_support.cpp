@@ -1,5 +1,6 @@
 #include "semantics/program/json_support.hpp"
 
+#include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>
@@ -18,7 +19,7 @@ PartVerdict reject_for_json(TypeRef type, std::string_view reason)
 bool is_left_out_of_json(Field const* field)
 {
     return field && !(field->name[0] >= '0' && field->name[0] <= '9') &&
-           (field->type->kind == TypeKind::function || field->type->kind == TypeKind::extern_type);
+           is_local_object(field->type);
 }
 
 bool may_be_written_as_null(TypeRef type)

@@ -107,7 +107,9 @@ struct Impl {
     std::vector<Function*>
         methods; // for a trait: in the trait's order, defaults included as they are
 };
-struct ExternType : Entity {};
+struct ExternType : Entity {
+    bool serializable = false; ///< Has `@serializable`, so it is a value that is stored and sent.
+};
 
 enum class FunctionKind : std::uint8_t { free, method, actor_method, extern_, builtin, closure };
 struct Function : Entity {

@@ -1,6 +1,7 @@
 #include "semantics/program/schema.hpp"
 
 #include "diagnostics/render.hpp"
+#include "semantics/program/sendable.hpp"
 
 #include <fmt/format.h>
 #include <map>
@@ -60,6 +61,8 @@ public:
                                     stored_member("Err", formed("tuple", {parts[1]}), "#2")});
         case TypeKind::open_error:
             return R"(["struct", ["name", "String"], ["text", "String"]])";
+        case TypeKind::extern_type: // as `janus::Serialized` stores it
+            return R"(["struct", ["archive", "Bytes"]])";
         case TypeKind::structure:
             return written->structure->builtin ? of_library(written->structure->name, parts)
                                                : named(*written->structure, parts);
@@ -74,9 +77,7 @@ public:
     {
         Texts members;
         for (Field const& field : all) {
-            bool const is_local =
-                field.type->kind == TypeKind::function || field.type->kind == TypeKind::extern_type;
-            if (!field.transient && !is_local)
+            if (!field.transient && !is_local_object(field.type))
                 members.push_back(
                     stored_member(field.name, type(field.type, bound), field.stored_as));
         }

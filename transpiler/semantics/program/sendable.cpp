@@ -63,7 +63,9 @@ Reason Check::of(TypeRef type)
     case TypeKind::dyn:
         return name + " is a reference to a value of unknown type";
     case TypeKind::extern_type:
-        return name + " is a C++ type that Janus knows nothing about";
+        if (type->extern_type->serializable)
+            return std::nullopt;
+        return name + " is a C++ type that is not declared `@serializable`";
     case TypeKind::supervisor_ref:
         return name + " is a supervisor; send its children instead";
     default:
@@ -133,6 +135,12 @@ Reason Check::of_variants(TypeRef type)
 
 } // namespace
 
+bool is_local_object(TypeRef type)
+{
+    return type->kind == TypeKind::function ||
+           (type->kind == TypeKind::extern_type && !type->extern_type->serializable);
+}
+
 std::optional<std::string> why_not_sendable(TypeRef type)
 {
     return Check{false}.of(type);
@@ -141,6 +149,16 @@ std::optional<std::string> why_not_sendable(TypeRef type)
 std::optional<std::string> why_not_storable(TypeRef type)
 {
     return Check{true}.of(type);
+}
+
+std::optional<std::string> why_not_grain_key(TypeTable& types, TypeRef type)
+{
+    return find_rejected_part(types, type, [](ValuePart part) -> PartVerdict {
+        if (part.type->kind != TypeKind::extern_type)
+            return InspectPart{};
+        return RejectPart{quoted(to_string(part.type)) +
+                          " is a C++ type, whose encoding changes with its class version"};
+    });
 }
 
 } // namespace janus::semantics
