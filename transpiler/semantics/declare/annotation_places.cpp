@@ -1,6 +1,7 @@
 #include "semantics/declare/annotation_places.hpp"
 
 #include "semantics/declare/actor_annotations.hpp"
+#include "semantics/declare/declarations.hpp"
 
 #include <algorithm>
 
@@ -76,7 +77,12 @@ private:
     {
         if (syntax.extern_kind == ast::ExternKind::type)
             return check(syntax.annotations, {"serializable"});
-        check(syntax.annotations, {"blocking", "requires", "simulable"});
+        // A `janus::Task` comes only from a C++ function, and cannot run on the blocking pool.
+        Names known{"blocking", "requires", "simulable"};
+        if (syntax.function && syntax.has_cpp_name &&
+            !find_annotation(syntax.annotations, "blocking"))
+            known.push_back("waits");
+        check(syntax.annotations, known);
     }
 
     void declaration(ast::Decl const& syntax)
