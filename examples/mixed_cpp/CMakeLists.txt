@@ -10,6 +10,9 @@ project(MixedCpp LANGUAGES CXX)
 if(NOT TARGET janus::runtime)
   find_package(Janus 0.1 CONFIG REQUIRED)
 endif()
+# Only Boost's own archives need this library. Storing a C++ class in a grain does not.
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS serialization)
 
 add_executable(mixed_cpp main.cpp)
 janus_add_sources(mixed_cpp SOURCES warehouse/stock.jan)
+target_link_libraries(mixed_cpp PRIVATE Boost::serialization)

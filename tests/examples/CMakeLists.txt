@@ -12,6 +12,9 @@ foreach(example counter kv_store lobby job_board)
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/expected_output.sh" "$<TARGET_FILE:${example}>"
             "${PROJECT_SOURCE_DIR}/examples/${example}/main.jan")
 endforeach()
+add_test(NAME "${JANUS_TEST_PREFIX}examples/mixed_cpp"
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/expected_output.sh" "$<TARGET_FILE:mixed_cpp>"
+          "${PROJECT_SOURCE_DIR}/examples/mixed_cpp/main.cpp")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/demo"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/demo_output.sh" "$<TARGET_FILE:demo>")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/demo survives kill -9"
