@@ -61,9 +61,9 @@ std::string_view without_leading_space(std::string_view text)
 
 std::string_view without_trailing_space(std::string_view text)
 {
-    constexpr std::size_t longest_space = 3; // bytes of U+3000, the last white space character
+    constexpr std::size_t max_space_size = 3; // bytes of U+3000, the last white space character
     std::size_t size = 1;
-    while (size <= longest_space && size <= text.size()) {
+    while (size <= max_space_size && size <= text.size()) {
         if (space_size(text.substr(text.size() - size)) == size) {
             text.remove_suffix(size);
             size = 1;

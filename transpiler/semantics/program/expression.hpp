@@ -476,10 +476,9 @@ struct ListPattern : Pattern {
     bool has_rest = false;
     Local* rest = nullptr;
 };
-/// Integers of some bits each, the highest first; `rest` takes the bytes after them. A local is
-/// null where the pattern has `_`.
+/// Integers of some bits each, the highest first; `rest` takes the bytes after them.
 struct BitsPart {
-    Local* local = nullptr;
+    Local* local = nullptr; // null for `_` and for a constant
     std::int64_t width = 0;
     Expr* constant = nullptr; // what the bits must equal, if the name is a constant
 };

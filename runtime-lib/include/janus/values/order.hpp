@@ -26,7 +26,7 @@ template <class T> bool comes_before(T const& a, T const& b)
     }
 }
 
-// The same order holds for floats inside other values. These overloads call each other.
+// These overloads give floats inside other values the same order, and call each other.
 template <PartlyOrdered T> bool comes_before(Option<T> const& a, Option<T> const& b);
 template <PartlyOrdered T> bool comes_before(List<T> const& a, List<T> const& b);
 template <class T, class Tag>

@@ -257,7 +257,7 @@ public:
         return all;
     }
     auto to_set() const { return collect<Set<T>>(); }
-    /// Of pairs with equal keys the last one wins.
+    /// If several pairs have the same key, the last one wins.
     auto to_map() const
     {
         return collect<HashMap<std::tuple_element_t<0, T>, std::tuple_element_t<1, T>>>();
