@@ -40,7 +40,8 @@ target_sources(janus_runtime PUBLIC
 target_include_directories(janus_runtime PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/src")
 
 # Header-only libraries that the sources alone use do not reach a consumer of the installed package.
-set(libraries OpenSSL::SSL OpenSSL::Crypto SQLite::SQLite3 ZLIB::ZLIB uriparser::uriparser fmt::fmt)
+set(libraries OpenSSL::SSL OpenSSL::Crypto SQLite::SQLite3 ZLIB::ZLIB uriparser::uriparser)
+janus_contain_fmt(janus_runtime)
 # Only its header: libpq is loaded by the programs that use it.
 target_include_directories(janus_runtime SYSTEM PRIVATE ${PostgreSQL_INCLUDE_DIRS})
 # toml++ is compiled into one file, with settings of its own, so that programs need not load it.
@@ -64,4 +65,5 @@ add_executable(janus-state ${tool_sources})
 janus_own_target(janus-state)
 janus_compile_together(janus-state ${tool_sources})
 target_include_directories(janus-state PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/src")
-target_link_libraries(janus-state PRIVATE janus_runtime OpenSSL::Crypto ZLIB::ZLIB fmt::fmt)
+target_link_libraries(janus-state PRIVATE janus_runtime OpenSSL::Crypto ZLIB::ZLIB)
+janus_include_fmt(janus-state)

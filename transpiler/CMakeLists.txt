@@ -42,7 +42,8 @@ file(RELATIVE_PATH toolchain_file
 target_compile_definitions(janus_compiler PRIVATE
   JANUS_VERSION="${PROJECT_VERSION}"
   JANUS_TOOLCHAIN_FILE="${toolchain_file}")
-target_link_libraries(janus_compiler PRIVATE fmt::fmt taocpp::pegtl CLI11::CLI11)
+target_link_libraries(janus_compiler PRIVATE taocpp::pegtl CLI11::CLI11)
+janus_contain_fmt(janus_compiler)
 
 if(main_position EQUAL -1)
   return()
@@ -55,7 +56,8 @@ endif()
 add_executable(janusc "${main_source}")
 add_executable(janus::janusc ALIAS janusc)
 janus_own_target(janusc)
-target_link_libraries(janusc PRIVATE janus_compiler fmt::fmt CLI11::CLI11)
+target_link_libraries(janusc PRIVATE janus_compiler CLI11::CLI11)
+janus_include_fmt(janusc)
 if(TARGET janus_allocation)
   target_link_libraries(janusc PRIVATE janus_allocation)
 endif()

@@ -1,0 +1,21 @@
+# How libraries of others are compiled into both janusc and the runtime.
+
+# Lets a target include fmt without linking libfmt.
+function(janus_include_fmt target)
+  target_include_directories(${target} SYSTEM PRIVATE
+    $<TARGET_PROPERTY:fmt::fmt,INTERFACE_INCLUDE_DIRECTORIES>)
+  target_compile_definitions(${target} PRIVATE
+    $<TARGET_PROPERTY:fmt::fmt,INTERFACE_COMPILE_DEFINITIONS>)
+endfunction()
+
+# Makes fmt a part of a static library.
+function(janus_contain_fmt target)
+  janus_include_fmt(${target})
+  target_sources(${target} PRIVATE $<TARGET_OBJECTS:janus_fmt>)
+endfunction()
+
+add_library(janus_fmt OBJECT fmt_library.cpp)
+janus_own_target(janus_fmt)
+janus_include_fmt(janus_fmt)
+janus_exempt_from_sanitizers(janus_fmt)
+set_target_properties(janus_fmt PROPERTIES POSITION_INDEPENDENT_CODE ON)
