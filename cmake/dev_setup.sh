@@ -6,7 +6,7 @@ packages=(
     libboost1.81-dev libboost-serialization1.81-dev libboost-json1.81-dev
     libboost-stacktrace1.81-dev
     libfmt-dev libcli11-dev libsqlite3-dev libpq-dev zlib1g-dev libssl-dev
-    libtomlplusplus-dev liburiparser-dev
+    libtomlplusplus-dev
     tao-pegtl-dev catch2 libbenchmark-dev
     clang-19 libclang-rt-19-dev clang-format
 )

@@ -1,6 +1,6 @@
 #pragma once
 // What a service reads and writes beside JSON: base64, hex, digests, UUIDs, URLs and dates. The
-// work is done by OpenSSL, uriparser and the C library. Any thread.
+// work is done by OpenSSL and the C library. Any thread.
 
 #include <janus/bytes.hpp>
 #include <janus/hash_map.hpp>

@@ -1,27 +1,97 @@
-// uriparser checks and splits the text. Resolution is done here, on the components as they were
-// written, because uriparser rewrites IPv6 addresses when it prints a URI (decision 97).
+// Splits a reference as in appendix B of RFC 3986, and checks each component against the grammar of
+// appendix A. Resolution works on the components as they were written (decisions 97 and 110).
 
 #include "encoding/uri_reference.hpp"
 
 #include <algorithm>
-#include <memory>
+#include <string>
 
-#include <uriparser/Uri.h>
+#include <arpa/inet.h>
 
 namespace janus::detail {
 
 namespace {
 
-std::optional<std::string> component_in(UriTextRangeA range)
+constexpr std::string_view uri_letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+constexpr std::string_view uri_digits = "0123456789";
+constexpr std::string_view uri_hex_digits = "0123456789abcdefABCDEF";
+
+bool is_among(char byte, std::string_view set)
 {
-    if (range.first == nullptr) {
-        return std::nullopt;
-    }
-    return std::string(range.first, range.afterLast);
+    return set.find(byte) != set.npos;
 }
 
-// Splits an authority that is known to be valid. The first `@` ends the userinfo, and a colon
-// outside of brackets begins the port.
+bool has_only(std::string_view text, std::string_view set)
+{
+    return text.find_first_not_of(set) == text.npos;
+}
+
+bool is_letter_or_digit(char byte)
+{
+    return is_among(byte, uri_letters) || is_among(byte, uri_digits);
+}
+
+// Whether the text consists of `unreserved`, `sub-delims`, `pct-encoded` and the `delimiters`.
+bool is_component(std::string_view text, std::string_view delimiters)
+{
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        char const byte = text[at];
+        bool const is_escape =
+            byte == '%' && at + 2 < text.size() && has_only(text.substr(at + 1, 2), uri_hex_digits);
+        if (!is_escape && !is_letter_or_digit(byte) && !is_among(byte, "-._~!$&'()*+,;=") &&
+            !is_among(byte, delimiters)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool is_scheme(std::string_view text)
+{
+    return !text.empty() && is_among(text.front(), uri_letters) &&
+           std::ranges::all_of(
+               text, [](char byte) { return is_letter_or_digit(byte) || is_among(byte, "+-."); });
+}
+
+// Checks what is between the brackets of an `IP-literal`.
+bool is_ip_literal(std::string_view text)
+{
+    if (text.find_first_of(std::string_view("%\0", 2)) != text.npos) {
+        return false;
+    }
+    if (text.starts_with('v') || text.starts_with('V')) { // IPvFuture
+        std::size_t const dot = text.find('.');
+        return dot != text.npos && dot > 1 && dot + 1 < text.size() &&
+               has_only(text.substr(1, dot - 1), uri_hex_digits) &&
+               is_component(text.substr(dot + 1), ":");
+    }
+    in6_addr address{};
+    return ::inet_pton(AF_INET6, std::string(text).c_str(), &address) == 1;
+}
+
+bool is_authority(UriReference::Authority const& authority)
+{
+    std::string_view const host = authority.host;
+    bool const is_host = host.starts_with('[') && host.ends_with(']')
+                             ? is_ip_literal(host.substr(1, host.size() - 2))
+                             : is_component(host, "");
+    return is_host && is_component(authority.userinfo.value_or(""), ":") &&
+           has_only(authority.port.value_or(""), uri_digits);
+}
+
+// Removes the first `delimiter` and the rest from `text`, and returns that rest.
+std::optional<std::string> cut_off(std::string_view& text, char delimiter)
+{
+    std::size_t const at = text.find(delimiter);
+    if (at == text.npos) {
+        return std::nullopt;
+    }
+    std::string rest(text.substr(at + 1));
+    text = text.substr(0, at);
+    return rest;
+}
+
+// The first `@` ends the userinfo, and a colon outside of brackets begins the port.
 UriReference::Authority split_authority(std::string_view text)
 {
     UriReference::Authority authority;
@@ -74,30 +144,26 @@ std::string merge_paths(UriReference const& base, std::string const& relative_pa
 
 std::optional<UriReference> parse_uri_reference(std::string_view text)
 {
-    if (text.empty()) {
-        return UriReference();
-    }
-    UriUriA parsed;
-    if (uriParseSingleUriExA(&parsed, text.data(), text.data() + text.size(), nullptr) !=
-        URI_SUCCESS) {
-        return std::nullopt;
-    }
-    std::unique_ptr<UriUriA, void (*)(UriUriA*)> const owner(&parsed, &uriFreeUriMembersA);
-
     UriReference uri;
-    uri.scheme = component_in(parsed.scheme);
-    uri.query = component_in(parsed.query);
-    uri.fragment = component_in(parsed.fragment);
-    // uriparser keeps neither the authority nor the path in one piece.
-    std::string_view rest = text.substr(0, text.find_first_of("?#"));
-    rest.remove_prefix(uri.scheme ? uri.scheme->size() + 1 : 0);
-    if (rest.starts_with("//")) {
-        std::size_t const path = std::min(rest.find('/', 2), rest.size());
-        uri.authority = split_authority(rest.substr(2, path - 2));
-        rest.remove_prefix(path);
+    uri.fragment = cut_off(text, '#');
+    uri.query = cut_off(text, '?');
+    // The first segment of a relative path has no colon, so a colon there always ends a scheme.
+    if (std::size_t const colon = text.find(':'); colon < text.find('/')) {
+        uri.scheme = text.substr(0, colon);
+        text.remove_prefix(colon + 1);
     }
-    uri.path = rest;
-    return uri;
+    if (text.starts_with("//")) {
+        std::size_t const path = std::min(text.find('/', 2), text.size());
+        uri.authority = split_authority(text.substr(2, path - 2));
+        text.remove_prefix(path);
+    }
+    uri.path = text;
+    bool const is_valid = (!uri.scheme || is_scheme(*uri.scheme)) &&
+                          (!uri.authority || is_authority(*uri.authority)) &&
+                          is_component(uri.path, ":@/") &&
+                          is_component(uri.query.value_or(""), ":@/?") &&
+                          is_component(uri.fragment.value_or(""), ":@/?");
+    return is_valid ? std::optional(std::move(uri)) : std::nullopt;
 }
 
 UriReference resolve_uri(UriReference const& base, UriReference reference)

@@ -166,6 +166,18 @@ TEST_CASE("text that is not a URL is an error, never a different URL", "[url]")
     check_refused({"http://h/a\\b", "http://h/\x01", std::string("http://h/a\0b", 12)});
 }
 
+TEST_CASE("each component of a URL is checked against the grammar of RFC 3986", "[url]")
+{
+    for (char const* const text :
+         {"1a://h/", "a_b://h/", "://h/", "x://u%4@h/", "x://a@b@c/", "x://h:8a/", "x://h:1:2/",
+          "x://[::1/", "x://[::1]a/", "x://[]/", "x://[1:2]/", "x://[::1%25e]/",
+          "x://[::01.2.3.4]/", "x://h/%", "x://h/%4g", "x://h/?%4", "x://h/#a#b"}) {
+        CAPTURE(text);
+        CHECK(parts(text) == "error");
+    }
+    CHECK(parts("a+1.-://u:%41@[::1.2.3.4]:1/:@%41?/?#/?") == "a+1.-|u:A|::1.2.3.4|1|/:@%41|/?|/?");
+}
+
 TEST_CASE("url.decode undoes url.encode and keeps a stray percent sign", "[url]")
 {
     CHECK(janus::url_encode("aZ09-._~ /%+é") == "aZ09-._~%20%2F%25%2B%C3%A9");
