@@ -137,6 +137,15 @@ TEXT
 run test --sim --seeds 3 foreign.jan
 expect_code 2 'cannot be simulated: not marked `@simulable` are std::cbrt'
 sed 's/^extern/@simulable extern/' foreign.jan >simulable.jan
+# Numbers are decimal, whatever CLI11 would make of them.
+run test --sim --seed 010 simulable.jan
+grep -q '^seed 10 passed' output || fail "$called: $(cat output)"
+run test simulable.jan -- --workers 010 --print-config
+grep -q '^workers = 10 ' output || fail "$called: $(grep workers output)"
+for words in '--seeds 0,5' '--seeds 0x10' '--seed -1' '--seed 18446744073709551616' '--nodes +2'; do
+    run test --sim simulable.jan -- "${words/ /=}"
+    expect_code 2 "'${words#* }' is not a whole number"
+done
 run test --sim --seeds 3 --faults all simulable.jan
 expect_code 0
 run test --sim --faults sleepy simulable.jan

@@ -7,6 +7,7 @@
 #include <janus/string.hpp>
 
 #include "observe/log_line.hpp"
+#include "program/number_option.hpp"
 #include "store/store_address.hpp"
 #include "values/utf8.hpp"
 
@@ -60,7 +61,7 @@ std::string toml_value(CLI::Option const& option, bool& omits_password)
         return option.as<bool>() ? "true" : "false";
     }
     if (type == ConfigType::integer) {
-        return std::to_string(option.as<std::int64_t>());
+        return std::to_string(*read_decimal(option.results().back()));
     }
     std::vector<std::string> strings;
     for (std::string const& value : option.results()) {

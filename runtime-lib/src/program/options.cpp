@@ -12,6 +12,7 @@
 #include <janus/version.hpp>
 
 #include "program/command_line.hpp"
+#include "program/number_option.hpp"
 #include "program/option_sources.hpp"
 #include "store/store_address.hpp"
 #include "transport/ip_address.hpp"
@@ -87,14 +88,9 @@ void add_address(CLI::App& app, char const* name, std::string& target, char cons
 void describe(CLI::App& app, Options& options)
 {
     app.set_version_flag("--version", options.program + " (Janus " + version + ")");
-    app.add_option("--workers", options.workers, "threads that run actors")
-        ->check([](std::string const& text) {
-            bool const digits = text.find_first_not_of("0123456789") == std::string::npos;
-            bool const fits = digits && !text.empty() && text.size() <= 4 && std::stoi(text) >= 1 &&
-                              std::stoi(text) <= 1024;
-            return fits ? std::string() : "'" + text + "' is no number from 1 to 1024";
-        })
-        ->type_name("COUNT");
+    detail::add_number(app, "--workers", {1, 1024}, [&options](std::uint64_t count) {
+        options.workers = static_cast<unsigned>(count);
+    })->description("threads that run actors");
     app.add_option("--store", options.store,
                    "where grains live: a file, postgresql://..., or 'memory'")
         ->type_name("PATH");

@@ -11,6 +11,7 @@
 #include <janus/program.hpp>
 #include <janus/values/print.hpp>
 
+#include "program/number_option.hpp"
 #include "program/test_run.hpp"
 #include "seams/forked.hpp"
 #include "sim/world.hpp"
@@ -224,23 +225,21 @@ void describe_simulation(CLI::App& app, SimSettings& settings)
 {
     std::string const group = "Simulation";
     app.add_flag("--sim", settings.on, "run it in virtual time, once per seed")->group(group);
-    app.add_option("--seeds", settings.seeds, "how many seeds (100)")
-        ->type_name("COUNT")
-        ->check(CLI::PositiveNumber)
+    auto const set_seeds = [&settings](std::uint64_t count) { settings.seeds = count; };
+    auto const set_nodes = [&settings](std::uint64_t count) { settings.nodes = count; };
+    auto const set_seed = [&settings](std::uint64_t seed) {
+        settings.first_seed = seed;
+        settings.one_seed = true;
+    };
+    add_number(app, "--seeds", {.min = 1}, set_seeds)
+        ->description("how many seeds (100)")
         ->group(group);
-    app.add_option_function<std::uint64_t>(
-           "--seed",
-           [&settings](std::uint64_t seed) {
-               settings.first_seed = seed;
-               settings.one_seed = true;
-           },
-           "this seed only, with the program's output")
+    add_number(app, "--seed", {}, set_seed)
+        ->description("this seed only, with the program's output")
         ->type_name("SEED")
         ->group(group);
-    app.add_option("--nodes", settings.nodes,
-                   "on how many nodes (1); the first runs the program, all host grains")
-        ->type_name("COUNT")
-        ->check(CLI::Range(1, 64))
+    add_number(app, "--nodes", {1, 64}, set_nodes)
+        ->description("on how many nodes (1); the first runs the program, all host grains")
         ->group(group);
     app.add_option("--faults", settings.faults,
                    "all, none, or some of yield,wake,late,sleep,store,refuse,net,crash,freeze,"
