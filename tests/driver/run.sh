@@ -61,6 +61,26 @@ run run c.jan
 expect_code 1 'error[S0001]'
 expect_output ''
 
+# The name of a compiler says nothing about its kind. This one only prints its arguments.
+mkdir wrapped
+for real in $(command -v g++ clang++-19); do
+    cat >wrapped/clang++ <<TEXT
+#!/bin/sh
+case "\$*" in *-dM*) exec "$real" "\$@" ;; esac
+echo "\$*"
+exit 1
+TEXT
+    chmod +x wrapped/clang++
+    cp wrapped/clang++ wrapped/c++
+    for name in c++ clang++; do
+        JANUS_CXX=$work/wrapped/$name run run a.jan
+        expect_code 1 'error[C0003]'
+        assumed=$(grep -q fold-simple-inlines error && echo g++ || echo clang++-19)
+        [ "$assumed" = "${real##*/}" ] ||
+            fail "$real behind a script called $name gets the flags of the other compiler"
+    done
+done
+
 # Things that cannot work say so.
 JANUS_CXX=no-such-compiler run run a.jan
 expect_code 1 'no-such-compiler'

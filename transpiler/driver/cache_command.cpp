@@ -9,7 +9,7 @@ namespace {
 
 int precompile_for_installation()
 {
-    auto const found = find_toolchain(BuildMode::quick);
+    auto const found = find_toolchain(BuildMode::quick, nullptr);
     if (auto const* const error = std::get_if<ToolchainError>(&found))
         return fail(error->text);
     try {

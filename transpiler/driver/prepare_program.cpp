@@ -115,11 +115,11 @@ std::optional<PreparedProgram> recall_run(BuildCache const& cache, std::string c
 
 PreparedProgram prepare_program(CommandLine const& line)
 {
-    auto const found = find_toolchain(line.mode);
+    BuildCache const cache = cache_of(line);
+    auto const found = find_toolchain(line.mode, &cache);
     if (auto const* const error = std::get_if<ToolchainError>(&found))
         return {std::nullopt, fail(error->text), inputs_of({}, line.options.load)};
     Toolchain const& toolchain = std::get<Toolchain>(found);
-    BuildCache const cache = cache_of(line);
     std::string const name = "run-" + run_key(line, toolchain);
     if (auto const known = recall_run(cache, name))
         return *known;

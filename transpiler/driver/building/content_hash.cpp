@@ -3,6 +3,8 @@
 #include <array>
 #include <cstring>
 
+#include <sys/stat.h>
+
 namespace janus::driver {
 
 // FNV-1a over 128 bits: a few lines, and far fewer collisions than any cache has entries.
@@ -27,6 +29,17 @@ ContentHash& ContentHash::add(std::string_view piece)
 {
     add(static_cast<std::uint64_t>(piece.size()));
     mix(piece);
+    return *this;
+}
+
+ContentHash& ContentHash::add_status(std::filesystem::path const& file)
+{
+    add(file.string());
+    if (struct stat status{}; ::stat(file.c_str(), &status) == 0) {
+        add(static_cast<std::uint64_t>(status.st_size));
+        add(static_cast<std::uint64_t>(status.st_mtim.tv_sec));
+        add(static_cast<std::uint64_t>(status.st_mtim.tv_nsec));
+    }
     return *this;
 }
 

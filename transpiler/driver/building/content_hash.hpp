@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <string>
 #include <string_view>
 
@@ -14,6 +15,9 @@ public:
     /// Each piece counts with its length, so ("ab", "c") and ("a", "bc") differ.
     ContentHash& add(std::string_view piece);
     ContentHash& add(std::uint64_t number);
+    /// Adds the path, size and modification time of a file, which stand for its content where
+    /// reading it would take too long. Follows links. A missing file adds only its path.
+    ContentHash& add_status(std::filesystem::path const& file);
 
     /// 32 lower-case hexadecimal digits.
     [[nodiscard]] std::string text() const;

@@ -72,6 +72,13 @@ int ChildProcess::wait()
     return exit_code_;
 }
 
+int ChildProcess::finish()
+{
+    while (read_output()) {
+    }
+    return wait();
+}
+
 std::optional<Executable> Executable::open(std::filesystem::path const& path)
 {
     std::FILE* const file = std::fopen(path.c_str(), "re");

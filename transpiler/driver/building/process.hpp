@@ -30,6 +30,8 @@ public:
     [[nodiscard]] std::string const& output() const { return output_; }
     /// The exit code; 128 + the signal for one that was killed.
     int wait();
+    /// Reads all of the output, and then returns what `wait` does.
+    int finish();
 
 private:
     pid_t pid_ = -1;

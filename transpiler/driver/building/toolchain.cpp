@@ -1,31 +1,18 @@
 #include "driver/building/toolchain.hpp"
 
+#include "driver/building/compiler.hpp"
 #include "driver/building/content_hash.hpp"
 #include "driver/building/output_file.hpp"
 
 #include <algorithm>
 #include <cstdlib>
 #include <sstream>
-#include <sys/stat.h>
 
 namespace janus::driver {
 
 namespace {
 
 namespace fs = std::filesystem;
-
-/// Size and time of change stand for the content: reading the runtime's archive on every run would
-/// cost more than the rest of a cached run.
-void add_file(ContentHash& hash, fs::path const& path)
-{
-    struct stat status {};
-    hash.add(path.string());
-    if (::stat(path.c_str(), &status) != 0)
-        return;
-    hash.add(static_cast<std::uint64_t>(status.st_size));
-    hash.add(static_cast<std::uint64_t>(status.st_mtim.tv_sec));
-    hash.add(static_cast<std::uint64_t>(status.st_mtim.tv_nsec));
-}
 
 void add_folder(ContentHash& hash, fs::path const& folder)
 {
@@ -37,23 +24,7 @@ void add_folder(ContentHash& hash, fs::path const& folder)
             files.push_back(entry->path());
     std::sort(files.begin(), files.end());
     for (fs::path const& file : files)
-        add_file(hash, file);
-}
-
-/// A program as a file, looked up like the shell does.
-fs::path resolve_program(std::string const& name)
-{
-    if (name.find('/') != std::string::npos)
-        return name;
-    char const* const path = std::getenv("PATH");
-    std::istringstream folders{path ? path : "/usr/local/bin:/usr/bin:/bin"};
-    for (std::string folder; std::getline(folders, folder, ':');) {
-        fs::path const candidate = fs::path{folder} / name;
-        std::error_code error;
-        if (fs::is_regular_file(candidate, error))
-            return candidate;
-    }
-    return name;
+        hash.add_status(file);
 }
 
 // Lines are always there, for backtraces.
@@ -73,10 +44,10 @@ std::vector<std::string> flags_of(BuildMode mode)
 std::vector<std::string> fast_link_flags()
 {
     // mold would else still hold the program open when it says that it is done.
-    if (resolve_program("ld.mold").is_absolute())
+    if (!find_programs("ld.mold").empty())
         return {"-fuse-ld=mold", "-Wl,--no-fork"};
     for (std::string const linker : {"lld", "gold"})
-        if (resolve_program("ld." + linker).is_absolute())
+        if (!find_programs("ld." + linker).empty())
             return {"-fuse-ld=" + linker};
     return {};
 }
@@ -165,14 +136,18 @@ void apply_environment(Toolchain& toolchain)
     }
 }
 
-void identify(Toolchain& toolchain)
+void identify(Toolchain& toolchain, BuildCache const* cache)
 {
+    // A compiler that does not reply fails in the build, which shows what it printed.
+    CompilerVersion const version = (cache ? recall_or_ask_compiler(toolchain.compiler, *cache)
+                                           : ask_compiler(toolchain.compiler))
+                                        .value_or(CompilerVersion{});
+    toolchain.is_clang = version.is_clang;
     ContentHash hash;
-    hash.add(toolchain.compiler);
+    hash.add(toolchain.compiler).add(version.text());
     std::error_code error;
-    fs::path const compiler = fs::canonical(resolve_program(toolchain.compiler), error);
-    add_file(hash, compiler);
-    toolchain.is_clang = compiler.filename().string().starts_with("clang");
+    if (auto const files = find_programs(toolchain.compiler); !files.empty())
+        hash.add_status(fs::canonical(files.front(), error));
     if (toolchain.mode == BuildMode::quick && !toolchain.is_clang)
         toolchain.compile_flags.emplace_back("-ffold-simple-inlines"); // std::move is no call
     if (toolchain.mode == BuildMode::release && !toolchain.is_clang)   // as janus_add_sources does
@@ -186,13 +161,13 @@ void identify(Toolchain& toolchain)
     for (std::string const& flag : toolchain.link_flags)
         hash.add(flag);
     for (fs::path const& library : toolchain.libraries)
-        add_file(hash, library);
+        hash.add_status(library);
     toolchain.link_identity = hash.text();
     for (std::string const& flag : toolchain.warning_flags)
         hash.add(flag);
-    add_file(hash, fs::read_symlink("/proc/self/exe", error));
+    hash.add_status(fs::read_symlink("/proc/self/exe", error));
     // Programs need the shared library in there.
-    add_file(hash, toolchain.precompiled());
+    hash.add_status(toolchain.precompiled());
     toolchain.identity = hash.text();
 }
 
@@ -204,7 +179,7 @@ fs::path program_folder()
     return fs::read_symlink("/proc/self/exe", error).parent_path();
 }
 
-std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode)
+std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode, BuildCache const* cache)
 {
     char const* const named = std::getenv("JANUS_TOOLCHAIN");
     fs::path const file = named && *named
@@ -233,7 +208,7 @@ std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode)
     if (reader.toolchain.warning_flags.empty())
         reader.toolchain.warning_flags = {"-w"};
     reader.toolchain.fast_link_flags = fast_link_flags();
-    identify(reader.toolchain);
+    identify(reader.toolchain, cache);
     return std::move(reader.toolchain);
 }
 

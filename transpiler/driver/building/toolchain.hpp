@@ -10,6 +10,8 @@
 
 namespace janus::driver {
 
+class BuildCache;
+
 enum class BuildMode {
     quick,   // as little work for the C++ compiler as possible
     release, // optimised, as CMake builds it
@@ -46,7 +48,9 @@ struct ToolchainError {
 };
 
 /// JANUS_TOOLCHAIN names another file, JANUS_CXX another compiler, JANUS_CXXFLAGS further flags.
-[[nodiscard]] std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode);
+/// `cache` remembers which compiler that is, and may be null.
+[[nodiscard]] std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode,
+                                                                     BuildCache const* cache);
 
 /// The folder janusc itself lies in.
 [[nodiscard]] std::filesystem::path program_folder();

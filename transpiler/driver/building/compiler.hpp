@@ -1,0 +1,35 @@
+//! Finds out which C++ compiler a command is, by asking it. Its name says nothing, because it may
+//! be a link to ccache or a wrapper script. Driver only.
+#pragma once
+
+#include "driver/building/build_cache.hpp"
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace janus::driver {
+
+struct CompilerVersion {
+    bool is_clang = false; ///< Otherwise it is g++, or behaves like it.
+    int major = 0;
+    int minor = 0;
+
+    /// Returns a text such as "clang 19.1".
+    [[nodiscard]] std::string text() const;
+};
+
+/// Returns the files that the shell would consider for `name`, the one that it runs first. A name
+/// with a slash is not looked up in PATH.
+[[nodiscard]] std::vector<std::filesystem::path> find_programs(std::string const& name);
+
+/// Runs the preprocessor of `command`. Returns nothing if that fails or is neither g++ nor clang.
+[[nodiscard]] std::optional<CompilerVersion> ask_compiler(std::string const& command);
+
+/// Returns what `ask_compiler` does, but remembers the reply in `cache` until the compiler's file
+/// changes, because asking takes longer than starting a cached program.
+[[nodiscard]] std::optional<CompilerVersion> recall_or_ask_compiler(std::string const& command,
+                                                                    BuildCache const& cache);
+
+} // namespace janus::driver
