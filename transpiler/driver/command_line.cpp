@@ -24,6 +24,7 @@ struct OptionWords {
     bool no_line = false;
     std::vector<std::string> warnings;
     bool tests = false;
+    bool is_static = false;
 };
 
 void add_language_options(CLI::App& app, CommandLine& line, OptionWords& words)
@@ -186,7 +187,7 @@ void add_program_options(CLI::App& command, CommandLine& line)
 void add_cache(CLI::App& app, CommandLine& line)
 {
     CLI::App* const command =
-        app.add_subcommand("cache", "Show or clear what run and test have built");
+        app.add_subcommand("cache", "Show or clear what run, test and build have cached");
     command->callback([&line] { line.command = Command::cache; });
     command
         ->add_option(
@@ -212,6 +213,25 @@ void add_run(CLI::App& app, CommandLine& line, OptionWords& words)
                     "  JANUS_CXX        another C++ compiler\n"
                     "  JANUS_CXXFLAGS   further flags for it\n"
                     "  JANUS_TOOLCHAIN  another toolchain.txt");
+}
+
+void add_build(CLI::App& app, CommandLine& line, OptionWords& words)
+{
+    CLI::App* const command = app.add_subcommand("build", "Make an optimised executable");
+    command->callback([&line, &words] {
+        line.command = Command::build;
+        line.mode = words.is_static ? BuildMode::release_static : BuildMode::release;
+    });
+    add_file_options(*command, line);
+    std::string const group = "Program";
+    command
+        ->add_option("-o,--output", line.executable, "The executable (default: as the first file)")
+        ->group(group)
+        ->type_name("FILE");
+    command->add_flag("--static", words.is_static, "Need no shared library; excludes PostgreSQL")
+        ->group(group);
+    add_cache_size(*command, line)->group(group);
+    add_language_options(*command, line, words);
 }
 
 void add_simulation_options(CLI::App& command, CommandLine& line)
@@ -363,7 +383,8 @@ std::optional<std::string> apply(OptionWords const& words, CommandLine& line)
         return fmt::format("'{}' is a URL; to name a store, write --store before it", *url);
     options.out_folder = line.out_folder;
     bool const runs_tests = line.command == Command::test || words.tests;
-    options.load.emit_imports = line.command == Command::run || line.command == Command::test;
+    options.load.emit_imports = line.command == Command::run || line.command == Command::test ||
+                                line.command == Command::build;
     options.tables_apart = options.load.emit_imports && line.mode == BuildMode::quick;
     options.analyze.separate_modules =
         line.command == Command::compile || line.command == Command::emit;
@@ -398,6 +419,7 @@ std::variant<CommandLine, Finished> parse_arguments(std::vector<std::string> arg
     app.footer(exit_codes);
     add_run(app, line, words);
     add_test(app, line, words);
+    add_build(app, line, words);
     add_check(app, line, words);
     add_compile(app, line, words);
     add_emit(app, line, words);

@@ -12,7 +12,20 @@
 
 namespace janus::driver {
 
-enum class Command { compile, check, emit, run, test, fmt, explain, dump, cache, state, schema };
+enum class Command {
+    compile,
+    check,
+    emit,
+    run,
+    test,
+    build,
+    fmt,
+    explain,
+    dump,
+    cache,
+    state,
+    schema
+};
 
 struct CommandLine {
     Command command{};
@@ -21,6 +34,7 @@ struct CommandLine {
     bool side_by_side = false; // emit
     bool check_only = false;   // fmt --check
     std::string out_folder;    // compile --out-dir
+    std::string executable;    // build -o
     std::string depfile;
     std::string depfile_target;
     std::string store;                          // run and test: --store
@@ -29,7 +43,7 @@ struct CommandLine {
     std::vector<std::string> program_arguments; // run and test: behind `--`
     std::vector<std::string> test_arguments;    // test: options that the program reads
     bool simulates = false;                     // test --sim
-    BuildMode mode = BuildMode::quick;          // run and test: --release, --gdb
+    BuildMode mode = BuildMode::quick;          // --release, --gdb, --static
     bool watches = false;                       // run and test: --watch
     std::optional<std::uintmax_t> cache_size;   // bytes
     std::string action;                         // cache, state and schema

@@ -20,6 +20,8 @@ int schema_command(CommandLine const& line);
 int cache_command(CommandLine const& line);
 /// Comes back only if the program could not be started, or after `--watch`.
 int run_command(CommandLine const& line);
+/// Writes an optimised executable. If that fails, the previous one stays in place.
+int build_command(CommandLine const& line);
 
 [[nodiscard]] BuildCache cache_of(CommandLine const& line);
 /// Prints what is wrong with the named files and the sources; 0, 1 or 2.

@@ -30,6 +30,8 @@ static int run(CommandLine& line)
         return schema_command(line);
     case Command::cache:
         return cache_command(line);
+    case Command::build:
+        return build_command(line);
     case Command::run:
     case Command::test:
         return run_command(line);

@@ -56,7 +56,7 @@ std::string nothing_to_do(CommandLine const& line, semantics::Program const& pro
     auto const has_main = [](semantics::Module const* module) { return module->main != nullptr; };
     if (line.simulates && any(has_main))
         return "";
-    if (line.command == Command::run)
+    if (line.command != Command::test)
         return any(has_main) ? ""
                              : "nothing to run: " + file +
                                    " has neither a `main` nor statements outside of functions";

@@ -1,6 +1,6 @@
-//! From the files of `janusc run` or `test` to a program that can be started. For each command line
-//! the build cache remembers which files were read and which program came out, so an unchanged one
-//! starts without being translated again. Driver only.
+//! From the files of `janusc run`, `test` or `build` to a program that can be started. For each
+//! command line the build cache remembers which files were read and which program came out, so an
+//! unchanged one starts without being translated again. Driver only.
 #pragma once
 
 #include "driver/building/inputs.hpp"

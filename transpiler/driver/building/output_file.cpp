@@ -74,7 +74,8 @@ std::optional<std::string> read_whole(std::filesystem::path const& path)
     return content;
 }
 
-std::optional<std::string> replace_file(std::filesystem::path const& path, std::string_view content)
+std::optional<std::string> replace_file(std::filesystem::path const& path, std::string_view content,
+                                        std::filesystem::perms permissions)
 {
     std::error_code error;
     if (path.has_parent_path())
@@ -83,7 +84,8 @@ std::optional<std::string> replace_file(std::filesystem::path const& path, std::
         return cannot_write(path, error.value());
     // The process id keeps two builds that share a folder out of each other's half-written file.
     std::string const draft = path.string() + "." + std::to_string(::getpid()) + ".tmp";
-    Descriptor file{::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666)};
+    Descriptor file{::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC,
+                           static_cast<mode_t>(permissions))};
     if (file.fd() < 0)
         return cannot_write(path, errno);
     if (!write_all(file.fd(), content) || !file.close() ||

@@ -14,9 +14,10 @@ namespace janus::driver {
 [[nodiscard]] std::optional<std::string> read_whole(std::filesystem::path const& path);
 
 /// Writes `content` beside `path` and renames it over `path`; makes missing folders. Gives the
-/// reason why it could not, with the path in it, or nothing.
-[[nodiscard]] std::optional<std::string> replace_file(std::filesystem::path const& path,
-                                                      std::string_view content);
+/// reason why it could not, with the path in it, or nothing. The umask limits `permissions`.
+[[nodiscard]] std::optional<std::string> replace_file(
+    std::filesystem::path const& path, std::string_view content,
+    std::filesystem::perms permissions = std::filesystem::perms{0666});
 
 /// The same, but leaves a file alone that has this content already.
 [[nodiscard]] std::optional<std::string> write_if_different(std::filesystem::path const& path,

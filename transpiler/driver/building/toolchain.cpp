@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <fmt/core.h>
+#include <map>
 #include <sstream>
 
 namespace janus::driver {
@@ -27,11 +29,56 @@ void add_folder(ContentHash& hash, fs::path const& folder)
         hash.add_status(file);
 }
 
+bool is_optimised(BuildMode mode)
+{
+    return mode == BuildMode::release || mode == BuildMode::release_static;
+}
+
+/// Returns "ssl" for /usr/lib/libssl.so.3.
+std::string library_name(fs::path const& library)
+{
+    std::string const name = library.filename();
+    return name.substr(0, name.find('.')).substr(name.starts_with("lib") ? 3 : 0);
+}
+
+/// Returns how to get a library that the toolchain names.
+std::string hint_for(fs::path const& library)
+{
+    std::map<std::string, std::string> const packages{{"ssl", "libssl-dev"},
+                                                      {"crypto", "libssl-dev"},
+                                                      {"sqlite3", "libsqlite3-dev"},
+                                                      {"z", "zlib1g-dev"}};
+    auto const package = packages.find(library_name(library));
+    return package == packages.end()
+               ? "build the runtime first (target janus_runtime)"
+               : fmt::format("install it (Debian and Ubuntu: {})", package->second);
+}
+
+/// Returns why programs cannot be linked, or the empty string.
+std::string link_problem(Toolchain const& toolchain, fs::path const& file)
+{
+    auto const is_sanitizer = [](std::string const& flag) {
+        return flag.starts_with("-fsanitize=");
+    };
+    if (toolchain.mode == BuildMode::release_static &&
+        std::ranges::any_of(toolchain.link_flags, is_sanitizer))
+        return "this runtime was built with sanitizers, which cannot be linked statically; use a "
+               "release build of Janus";
+    std::string missing;
+    for (fs::path const& library : toolchain.libraries)
+        if (std::error_code error; !fs::exists(library, error))
+            missing += fmt::format("\n  there is no '{}'; {}", library.string(), hint_for(library));
+    return missing.empty()
+               ? ""
+               : fmt::format("libraries that '{}' names are missing:{}", file.string(), missing);
+}
+
 // Lines are always there, for backtraces.
 std::vector<std::string> flags_of(BuildMode mode)
 {
     switch (mode) {
     case BuildMode::release:
+    case BuildMode::release_static:
         return {"-O2", "-DNDEBUG", "-g1"};
     case BuildMode::debug:
         return {"-O0", "-g"};
@@ -65,6 +112,8 @@ public:
         toolchain.mode = mode;
         toolchain.folder = file.parent_path();
         toolchain.compile_flags = flags_of(mode);
+        if (mode == BuildMode::release_static)
+            toolchain.link_flags = {"-static"};
     }
 
     /// False if the line is none of this format's.
@@ -114,8 +163,11 @@ private:
             toolchain.link_flags.push_back(value);
             return;
         }
-        toolchain.libraries.push_back(absolute(value));
-        toolchain.link_flags.push_back(toolchain.libraries.back().string());
+        fs::path library = absolute(value);
+        if (toolchain.mode == BuildMode::release_static)
+            library.replace_filename(fmt::format("lib{}.a", library_name(library)));
+        toolchain.libraries.push_back(library);
+        toolchain.link_flags.push_back(library.string());
     }
 
     [[nodiscard]] fs::path absolute(std::string const& value) const
@@ -150,7 +202,7 @@ void identify(Toolchain& toolchain, BuildCache const* cache)
         hash.add_status(fs::canonical(files.front(), error));
     if (toolchain.mode == BuildMode::quick && !toolchain.is_clang)
         toolchain.compile_flags.emplace_back("-ffold-simple-inlines"); // std::move is no call
-    if (toolchain.mode == BuildMode::release && !toolchain.is_clang)   // as janus_add_sources does
+    if (is_optimised(toolchain.mode) && !toolchain.is_clang)           // as janus_add_sources does
         toolchain.compile_flags.insert(toolchain.compile_flags.begin(),
                                        "--param=max-inline-insns-auto=70");
     for (std::string const& flag : toolchain.compile_flags)
@@ -196,13 +248,8 @@ std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode, BuildCach
     for (std::string line; std::getline(lines, line);)
         if (!reader.take(line))
             return ToolchainError{"'" + file.string() + "' has a line that says nothing: " + line};
-    for (fs::path const& library : reader.toolchain.libraries) {
-        std::error_code error;
-        if (!fs::exists(library, error))
-            return ToolchainError{"there is no '" + library.string() + "', which '" +
-                                  file.string() +
-                                  "' names. Build the runtime first (target janus_runtime)"};
-    }
+    if (std::string problem = link_problem(reader.toolchain, file); !problem.empty())
+        return ToolchainError{std::move(problem)};
     apply_environment(reader.toolchain);
     // Looking for warnings takes time, and nobody would see them.
     if (reader.toolchain.warning_flags.empty())

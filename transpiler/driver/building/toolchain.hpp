@@ -13,9 +13,10 @@ namespace janus::driver {
 class BuildCache;
 
 enum class BuildMode {
-    quick,   // as little work for the C++ compiler as possible
-    release, // optimised, as CMake builds it
-    debug,   // for gdb
+    quick,          // as little work for the C++ compiler as possible
+    release,        // optimised, as CMake builds it
+    release_static, // optimised, and linked without any shared library
+    debug,          // for gdb
 };
 
 struct Toolchain {

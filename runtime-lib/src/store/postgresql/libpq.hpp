@@ -27,7 +27,19 @@ class Libpq {
         return {address};
     }
 
-    void* const library_ = ::dlopen("libpq.so.5", RTLD_NOW);
+    // In a static executable, dlsym finds not even the C library. Loading libpq there would bring a
+    // second C library into the process.
+    static void* load()
+    {
+        if (::dlsym(RTLD_DEFAULT, "malloc") == nullptr) {
+            throw StoreError("cannot use PostgreSQL: a static executable cannot load libpq\n"
+                             "Build the program without --static, and install libpq where it runs "
+                             "(Debian: apt-get install libpq5).");
+        }
+        return ::dlopen("libpq.so.5", RTLD_NOW);
+    }
+
+    void* const library_ = load();
 
 public:
     decltype(&PQconnectdbParams) const connectdbParams = find("PQconnectdbParams");
