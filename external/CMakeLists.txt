@@ -14,6 +14,14 @@ function(janus_contain_fmt target)
   target_sources(${target} PRIVATE $<TARGET_OBJECTS:janus_fmt>)
 endfunction()
 
+# Compiles toml++ into one source file of a target, so that programs need not load it.
+function(janus_contain_toml target source)
+  target_include_directories(${target} SYSTEM PRIVATE
+    $<TARGET_PROPERTY:tomlplusplus::tomlplusplus,INTERFACE_INCLUDE_DIRECTORIES>)
+  set_source_files_properties("${source}" PROPERTIES
+    SKIP_UNITY_BUILD_INCLUSION ON INCLUDE_DIRECTORIES "${CMAKE_CURRENT_FUNCTION_LIST_DIR}")
+endfunction()
+
 add_library(janus_fmt OBJECT fmt_library.cpp)
 janus_own_target(janus_fmt)
 janus_include_fmt(janus_fmt)

@@ -44,11 +44,7 @@ set(libraries OpenSSL::SSL OpenSSL::Crypto SQLite::SQLite3 ZLIB::ZLIB)
 janus_contain_fmt(janus_runtime)
 # Only its header: libpq is loaded by the programs that use it.
 target_include_directories(janus_runtime SYSTEM PRIVATE ${PostgreSQL_INCLUDE_DIRS})
-# toml++ is compiled into one file, with settings of its own, so that programs need not load it.
-target_include_directories(janus_runtime SYSTEM PRIVATE
-  $<TARGET_PROPERTY:tomlplusplus::tomlplusplus,INTERFACE_INCLUDE_DIRECTORIES>)
-set_source_files_properties("${CMAKE_CURRENT_SOURCE_DIR}/src/program/config_file.cpp" PROPERTIES
-  SKIP_UNITY_BUILD_INCLUSION ON)
+janus_contain_toml(janus_runtime "${CMAKE_CURRENT_SOURCE_DIR}/src/program/config_file.cpp")
 target_link_libraries(janus_runtime
   PUBLIC Boost::headers Threads::Threads
   PRIVATE ${libraries} ${JANUS_BACKTRACE_LIBRARY} ${CMAKE_DL_LIBS}

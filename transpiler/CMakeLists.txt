@@ -44,6 +44,7 @@ target_compile_definitions(janus_compiler PRIVATE
   JANUS_TOOLCHAIN_FILE="${toolchain_file}")
 target_link_libraries(janus_compiler PRIVATE taocpp::pegtl CLI11::CLI11)
 janus_contain_fmt(janus_compiler)
+janus_contain_toml(janus_compiler "${CMAKE_CURRENT_SOURCE_DIR}/driver/project.cpp")
 
 if(main_position EQUAL -1)
   return()

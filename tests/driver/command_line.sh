@@ -27,7 +27,7 @@ expect_code 2 'frobnicate' 'janusc --help'
 run good.jan
 expect_code 2 'janusc run good.jan'
 run check
-expect_code 2 'FILE' 'janusc check --help'
+expect_code 2 'FILE' 'janus.toml'
 run check --frobnicate good.jan
 expect_code 2 '--frobnicate' 'janusc check --help'
 run check --diagnostics=xml good.jan

@@ -61,8 +61,8 @@ void add_language_options(CLI::App& app, CommandLine& line, OptionWords& words)
 void add_file_options(CLI::App& app, CommandLine& line)
 {
     LoadOptions& load = line.options.load;
-    app.add_option("FILE", load.files, "Janus sources; those named together are one program")
-        ->required()
+    app.add_option("FILE", load.files,
+                   "The Janus sources of one program (default: from janus.toml)")
         ->type_name("");
     std::string const group = "Files";
     app.add_option("--module-root", load.module_root,
@@ -102,6 +102,7 @@ void add_compile(CLI::App& app, CommandLine& line, OptionWords& words)
     CLI::App* const command = app.add_subcommand("compile", "Write C++ for the files named");
     command->callback([&line] { line.command = Command::compile; });
     add_file_options(*command, line);
+    command->get_option("FILE")->required()->description("The Janus sources of one program");
     command->add_option("--out-dir", line.out_folder, "Folder for X.jan.hpp and X.jan.cpp")
         ->required()
         ->group("Files")
@@ -225,7 +226,8 @@ void add_build(CLI::App& app, CommandLine& line, OptionWords& words)
     add_file_options(*command, line);
     std::string const group = "Program";
     command
-        ->add_option("-o,--output", line.executable, "The executable (default: as the first file)")
+        ->add_option("-o,--output", line.executable,
+                     "The executable (default: named after the project or the first file)")
         ->group(group)
         ->type_name("FILE");
     command->add_flag("--static", words.is_static, "Need no shared library; excludes PostgreSQL")

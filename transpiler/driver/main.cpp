@@ -1,15 +1,44 @@
 #include "driver/building/jobs.hpp"
 #include "driver/command_line.hpp"
 #include "driver/commands.hpp"
+#include "driver/project.hpp"
 
+#include <algorithm>
+#include <array>
 #include <exception>
 #include <filesystem>
 #include <iostream>
 
 using namespace janus::driver;
 
+/// `compile` is left out, because a build system must know everything that it depends on.
+static bool uses_project(Command command)
+{
+    constexpr std::array commands{Command::run,   Command::test, Command::build,
+                                  Command::check, Command::emit, Command::dump};
+    return std::ranges::find(commands, command) != commands.end();
+}
+
+static void apply(Project const& project, CommandLine& line)
+{
+    LoadOptions& load = line.options.load;
+    load.include_folders = joined(load.include_folders, project.imports);
+    if (!load.files.empty())
+        return;
+    load.files = {project.entry};
+    if (line.executable.empty())
+        line.executable = project.name;
+}
+
 static int run(CommandLine& line)
 {
+    if (uses_project(line.command)) {
+        if (std::optional<Project> const project = read_project())
+            apply(*project, line);
+        if (line.options.load.files.empty())
+            return fail("name a FILE, or run this in a folder whose janus.toml has a [project] "
+                        "table; `janusc new NAME` makes one");
+    }
     line.options.load.working_folder = std::filesystem::current_path().string();
     switch (line.command) {
     case Command::compile:
@@ -51,6 +80,8 @@ int main(int argc, char** argv)
         return run(std::get<CommandLine>(parsed));
     } catch (Interrupted const&) {
         return 130;
+    } catch (ProjectError const& error) {
+        return fail(error.what());
     } catch (std::exception const& error) {
         // Problems of the source are values; whatever gets here is a fault of ours.
         std::cerr << "janusc: error[C0002]: internal error: " << error.what()

@@ -16,6 +16,9 @@ void choose_store(CommandLine const& line)
 {
     if (!line.store.empty())
         ::setenv("JANUS_STORE", line.store.c_str(), 1);
+    else if (char const* const store = std::getenv("JANUS_STORE");
+             line.command == Command::test && !(store && *store))
+        ::setenv("JANUS_STORE", "memory", 1); // tests must not write to the store of janus.toml
     else
         ::setenv("JANUS_DEFAULT_STORE", "memory", 0); // janus.toml outranks it
 }

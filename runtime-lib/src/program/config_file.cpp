@@ -7,8 +7,8 @@
 #include <optional>
 
 #include <fmt/core.h>
+#include <toml_library.hpp>
 
-#include "program/toml_library.hpp"
 #include "store/store_address.hpp"
 
 namespace janus::detail {
@@ -31,17 +31,6 @@ std::string read_config_text(std::string const& path)
     return text;
 }
 
-// Cuts a description of toml++ off before it quotes the input, which may be part of a password.
-// Quotes directly after "expected" are not input.
-std::string_view without_quoted_input(std::string_view description)
-{
-    description = description.substr(0, description.find(", saw"));
-    if (description.find(": expected ") > description.find('\'')) {
-        description = description.substr(0, description.find('\''));
-    }
-    return description.substr(0, description.find_last_not_of(": ") + 1);
-}
-
 toml::table parse_config(std::string const& path)
 {
     try {
@@ -49,8 +38,7 @@ toml::table parse_config(std::string const& path)
     } catch (toml::parse_error const& error) {
         throw ConfigError(fmt::format(
             "{}:{}:{}: this is not valid TOML ({}); write lines like log_level = \"warn\"", path,
-            error.source().begin.line, error.source().begin.column,
-            without_quoted_input(error.description())));
+            error.source().begin.line, error.source().begin.column, toml_description(error)));
     }
 }
 
@@ -106,6 +94,19 @@ std::string shown_key(std::string const& key)
     return is_bare ? fmt::format("'{}'", key) : "this key";
 }
 
+// The table belongs to janusc. But a line that is appended to the file ends up in the table, and an
+// option such as `store` must not be ignored there.
+void check_project_table(std::string const& path, toml::table const& table,
+                         std::map<std::string, ConfigType> const& types)
+{
+    for (auto const& [name, node] : table) {
+        if (types.contains(std::string(name.str()))) {
+            throw ConfigError(fmt::format("{}:{}: '{}' is an option; move it above [project]", path,
+                                          name.source().begin.line, name.str()));
+        }
+    }
+}
+
 } // namespace
 
 std::map<std::string, ConfigEntry> read_config_file(std::string const& path,
@@ -114,6 +115,10 @@ std::map<std::string, ConfigEntry> read_config_file(std::string const& path,
     std::map<std::string, ConfigEntry> entries;
     for (auto const& [name, node] : parse_config(path)) {
         std::string const key(name.str());
+        if (key == "project" && node.is_table()) {
+            check_project_table(path, *node.as_table(), types);
+            continue;
+        }
         unsigned const line = name.source().begin.line;
         auto const type = types.find(key);
         if (type == types.end()) {

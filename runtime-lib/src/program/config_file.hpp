@@ -28,9 +28,9 @@ struct ConfigError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-/// Reads the TOML 1.0 file at `path`, whose keys must be among those of `types`. Throws ConfigError
-/// for a file that cannot be read, and, with the file and the line, for a syntax error, an unknown
-/// key or a value of the wrong type.
+/// Reads the TOML 1.0 file at `path`, whose keys must be among those of `types`, and skips its
+/// `[project]` table. Throws ConfigError for a file that cannot be read, and, with the file and the
+/// line, for a syntax error, an unknown key or a value of the wrong type.
 std::map<std::string, ConfigEntry> read_config_file(std::string const& path,
                                                     std::map<std::string, ConfigType> const& types);
 

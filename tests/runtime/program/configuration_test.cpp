@@ -128,6 +128,13 @@ TEST_CASE("a mistake in janus.toml is reported with its file and line", "[option
     }
 }
 
+TEST_CASE("a program skips [project], unless an option has slipped into it", "[options]")
+{
+    CHECK(Project("[project]\nentry = 'a.jan'").run().code == 0);
+    CHECK_THAT(Project("[project]\nstore = 'a.db'").refusal(),
+               Contains("janus.toml:2: 'store' is an option; move it above [project]"));
+}
+
 TEST_CASE("a program does not fall back to another store than the one named", "[options]")
 {
     CHECK_THAT(Project("store = ''").refusal(), Contains("janus.toml:1: --store: is empty"));

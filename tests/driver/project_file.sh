@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# The [project] table of janus.toml, and mistakes in it.
+set -uo pipefail
+. "$(dirname "$0")/expect.sh"
+
+mkdir src lib other
+echo 'pub func word() -> String do "from lib" end' >lib/words.jan
+echo 'pub func word() -> String do missing end' >other/words.jan
+printf 'import words\nprintln(word())\n' | tee second.jan >src/main.jan
+
+echo 'workers = 2' >janus.toml
+run check
+expect_code 2 'name a FILE' '[project]'
+
+printf '[project]\nentry = "src/main.jan"\nimports = ["lib"]\n' >>janus.toml
+run check
+expect_code 0
+run emit
+grep -q 'main.jan.cpp' output || fail "$called does not take the entry file"
+run check second.jan
+expect_code 0
+run check -I other
+expect_code 1 'other/words.jan'
+run compile second.jan --out-dir out
+expect_code 1 'module `words` not found'
+run compile --out-dir out
+expect_code 2 FILE
+
+refused() { # TEXT LINE MESSAGE
+    printf '%b\n' "$1" >janus.toml
+    run check
+    expect_code 2 "janus.toml:$2:" "$3"
+    ! grep hunter2 error || fail "$called shows a password"
+}
+valid='[project]\nentry = "src/main.jan"'
+refused 'store = postgresql://ann:hunter2@db' 1 'not valid TOML'
+refused 'project = "shop"' 1 'must be a table'
+refused '[project]' 1 'needs a line such as entry'
+refused '[project]\nentry = 5' 2 "'entry' must name a Janus file"
+refused '[project]\nentry = "src/main.jan\\u0000.jan"' 2 "'entry' must name a Janus file"
+refused '[project]\nentry = "absent.jan"' 2 'does not exist'
+refused "$valid"'\nimports = "lib"' 3 'must be an array'
+refused "$valid"'\nimports = ["lib",\n"absent"]' 4 "element 2 of 'imports'"
+refused "$valid"'\nimports = [1]' 3 "element 1 of 'imports'"
+refused "$valid"'\nname = "../shop"' 3 'without a folder'
+refused "$valid"'\nstore = "postgresql://ann:hunter2@db"' 3 'belong above it'
+
+finish

@@ -1,0 +1,101 @@
+#include "driver/project.hpp"
+
+#include "driver/disk.hpp"
+
+#include <fmt/core.h>
+#include <toml_library.hpp>
+
+namespace janus::driver {
+
+namespace {
+
+constexpr char const* project_file = "janus.toml";
+
+[[noreturn]] void refuse(toml::node const& node, std::string_view problem)
+{
+    throw ProjectError(fmt::format("{}:{}: {}", project_file, node.source().begin.line, problem));
+}
+
+/// Returns the empty string unless the node is a string that can be a path.
+std::string path_in(toml::node const& node)
+{
+    std::string const text = node.value_exact<std::string>().value_or("");
+    return text.find('\0') == text.npos ? text : "";
+}
+
+std::string name_in(toml::node const& node)
+{
+    std::string const name = path_in(node);
+    if (name.empty() || name.find('/') != name.npos)
+        refuse(node, "'name' must be a file name without a folder, such as \"shop\"");
+    return name;
+}
+
+std::string entry_in(toml::node const& node)
+{
+    std::string const entry = path_in(node);
+    if (!entry.ends_with(".jan"))
+        refuse(node, "'entry' must name a Janus file, such as \"src/main.jan\"");
+    if (!Disk{}.exists(entry))
+        refuse(node, "the file that 'entry' names does not exist");
+    return entry;
+}
+
+std::vector<std::string> imports_in(toml::node const& node)
+{
+    if (!node.is_array())
+        refuse(node, "'imports' must be an array of folders, such as [\"lib\"]");
+    std::vector<std::string> folders;
+    for (toml::node const& element : *node.as_array()) {
+        folders.push_back(path_in(element));
+        if (!Disk{}.is_directory(folders.back()))
+            refuse(element, fmt::format("element {} of 'imports' does not name an existing folder",
+                                        folders.size()));
+    }
+    return folders;
+}
+
+Project project_in(toml::node const& table)
+{
+    if (!table.is_table())
+        refuse(table, "'project' must be a table; write [project] on a line of its own");
+    Project project;
+    for (auto const& [key, node] : *table.as_table()) {
+        if (key == "name")
+            project.name = name_in(node);
+        else if (key == "entry")
+            project.entry = entry_in(node);
+        else if (key == "imports")
+            project.imports = imports_in(node);
+        else
+            refuse(node, "[project] takes only 'name', 'entry' and 'imports'; options of the "
+                         "program belong above it");
+    }
+    if (project.entry.empty())
+        refuse(table, "[project] needs a line such as entry = \"src/main.jan\"");
+    return project;
+}
+
+} // namespace
+
+std::optional<Project> read_project()
+{
+    if (!Disk{}.exists(project_file))
+        return std::nullopt;
+    std::optional<std::string> const text = Disk{}.read(project_file);
+    if (!text)
+        throw ProjectError(fmt::format("cannot read '{}'; it is not a regular file, or its "
+                                       "permissions forbid it",
+                                       project_file));
+    try {
+        toml::table const file = toml::parse(*text);
+        toml::node const* const table = file.get("project");
+        return table ? std::optional{project_in(*table)} : std::nullopt;
+    } catch (toml::parse_error const& error) {
+        throw ProjectError(fmt::format("{}:{}:{}: this is not valid TOML ({})", project_file,
+                                       error.source().begin.line, error.source().begin.column,
+                                       toml_description(error)));
+    }
+}
+
+} // namespace janus::driver

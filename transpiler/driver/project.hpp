@@ -1,0 +1,29 @@
+//! The `[project]` table of janus.toml, which lets commands work without file names. The other keys
+//! of that file are options of the running program, and are not looked at here. Driver only.
+#pragma once
+
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+namespace janus::driver {
+
+/// Paths are relative to the folder of janus.toml.
+struct Project {
+    std::string name;                 ///< Of the executable; may be empty.
+    std::string entry;                ///< The file with `main`.
+    std::vector<std::string> imports; ///< Searched after the folders given with `-I`.
+};
+
+/// A mistake in janus.toml. The message names the line, and never quotes a value, because the file
+/// may contain a password.
+struct ProjectError : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
+
+/// Reads janus.toml in the working folder. Returns nothing if there is no such file or it has no
+/// `[project]` table. Throws ProjectError.
+[[nodiscard]] std::optional<Project> read_project();
+
+} // namespace janus::driver
