@@ -1,7 +1,8 @@
-# cmake -DTEMPLATES=<folder> -DOUTPUT=<file.cpp> -P EmbedTemplates.cmake
+# cmake -DTEMPLATES=<folder> -DHEADER=<layer/file.hpp> -DOUTPUT=<file.cpp> \
+#   -P EmbedTemplates.cmake
 #
 # Turns the files of a folder into string literals, so that janusc needs no data files and may be
-# moved. The functions it writes are declared in transpiler/emit/embedded_templates.hpp.
+# moved. The functions it writes are declared in HEADER, in the namespace of its layer.
 
 cmake_minimum_required(VERSION 3.25)
 
@@ -28,13 +29,14 @@ function(spell_text result text)
   set(${result} "${literals}R\"JANUS(${text})JANUS\"" PARENT_SCOPE)
 endfunction()
 
-file(GLOB paths LIST_DIRECTORIES false "${TEMPLATES}/*.in")
+cmake_path(GET HEADER PARENT_PATH layer)
+file(GLOB_RECURSE paths LIST_DIRECTORIES false "${TEMPLATES}/*.in")
 list(SORT paths)
 set(count 0)
 set(names "")
 set(texts "")
 foreach(path IN LISTS paths)
-  cmake_path(GET path FILENAME name)
+  file(RELATIVE_PATH name "${TEMPLATES}" "${path}")
   file(READ "${path}" text)
   string(FIND "${text}" ")JANUS\"" terminator)
   if(NOT terminator EQUAL -1)
@@ -47,11 +49,11 @@ foreach(path IN LISTS paths)
 endforeach()
 
 file(WRITE "${OUTPUT}" "// Written by cmake/EmbedTemplates.cmake from templates/.
-#include \"emit/embedded_templates.hpp\"
+#include \"${HEADER}\"
 
 #include <array>
 
-namespace janus::emit {
+namespace janus::${layer} {
 namespace {
 
 constexpr std::array<std::string_view, ${count}> names{
@@ -77,5 +79,5 @@ std::string_view embedded_template(std::string_view name)
     return {};
 }
 
-} // namespace janus::emit
+} // namespace janus::${layer}
 ")

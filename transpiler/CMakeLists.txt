@@ -17,19 +17,27 @@ if(NOT sources)
   return()
 endif()
 
-# The templates become part of the program.
-set(templates "${PROJECT_SOURCE_DIR}/templates/cpp")
-set(embedded "${CMAKE_CURRENT_BINARY_DIR}/embedded_templates.cpp")
-set(embed_script "${PROJECT_SOURCE_DIR}/cmake/EmbedTemplates.cmake")
-file(GLOB template_files CONFIGURE_DEPENDS "${templates}/*.in")
-add_custom_command(
-  OUTPUT "${embedded}"
-  COMMAND ${CMAKE_COMMAND} "-DTEMPLATES=${templates}" "-DOUTPUT=${embedded}" -P "${embed_script}"
-  DEPENDS ${template_files} "${embed_script}"
-  COMMENT "Embedding templates"
-  VERBATIM)
+add_library(janus_compiler STATIC ${sources})
 
-add_library(janus_compiler STATIC ${sources} "${embedded}")
+# Makes a folder of templates/ a part of the program. `header` declares the functions to read it.
+function(janus_embed_templates folder header)
+  set(templates "${PROJECT_SOURCE_DIR}/templates/${folder}")
+  cmake_path(GET header STEM name)
+  set(embedded "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
+  set(embed_script "${PROJECT_SOURCE_DIR}/cmake/EmbedTemplates.cmake")
+  file(GLOB_RECURSE template_files CONFIGURE_DEPENDS "${templates}/*.in")
+  add_custom_command(
+    OUTPUT "${embedded}"
+    COMMAND ${CMAKE_COMMAND} "-DTEMPLATES=${templates}" "-DHEADER=${header}" "-DOUTPUT=${embedded}"
+            -P "${embed_script}"
+    DEPENDS ${template_files} "${embed_script}"
+    COMMENT "Embedding templates/${folder}"
+    VERBATIM)
+  target_sources(janus_compiler PRIVATE "${embedded}")
+endfunction()
+janus_embed_templates(cpp emit/embedded_templates.hpp)
+janus_embed_templates(project driver/project_templates.hpp)
+
 janus_own_target(janus_compiler)
 janus_exempt_from_sanitizers(janus_compiler)
 janus_precompile_installed(janus_compiler

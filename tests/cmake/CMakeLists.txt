@@ -24,6 +24,7 @@ STAGING=${staging};JANUS_SOURCE=${PROJECT_SOURCE_DIR}")
 endfunction()
 
 janus_add_cmake_test("consumer" consumer.sh Ninja)
+janus_add_cmake_test("janusc new" new_project.sh Ninja)
 janus_add_cmake_test("subproject" embedded.sh Ninja)
 janus_add_cmake_test("rebuild" rebuild.sh Ninja)
 janus_add_cmake_test("headers" headers.sh Ninja)

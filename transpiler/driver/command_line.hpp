@@ -24,7 +24,8 @@ enum class Command {
     dump,
     cache,
     state,
-    schema
+    schema,
+    new_project
 };
 
 struct CommandLine {
@@ -33,6 +34,7 @@ struct CommandLine {
     bool json = false;         // --diagnostics=json
     bool side_by_side = false; // emit
     bool check_only = false;   // fmt --check
+    bool uses_cmake = false;   // new --cmake
     std::string out_folder;    // compile --out-dir
     std::string executable;    // build -o
     std::string depfile;

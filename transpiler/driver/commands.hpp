@@ -18,6 +18,8 @@ int dump_command(CommandLine const& line);
 int state_command(CommandLine const& line);
 int schema_command(CommandLine const& line);
 int cache_command(CommandLine const& line);
+/// Makes a project from templates/project. Never overwrites a file.
+int new_command(CommandLine const& line);
 /// Comes back only if the program could not be started, or after `--watch`.
 int run_command(CommandLine const& line);
 /// Writes an optimised executable. If that fails, the previous one stays in place.

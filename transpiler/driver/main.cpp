@@ -59,6 +59,8 @@ static int run(CommandLine& line)
         return schema_command(line);
     case Command::cache:
         return cache_command(line);
+    case Command::new_project:
+        return new_command(line);
     case Command::build:
         return build_command(line);
     case Command::run:

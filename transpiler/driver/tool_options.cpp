@@ -92,6 +92,19 @@ void add_cert(CLI::App& app, CommandLine& line)
     });
 }
 
+void add_new(CLI::App& app, CommandLine& line)
+{
+    CLI::App& command = *app.add_subcommand("new", "Make a project: a durable HTTP service");
+    command.callback([&line] { line.command = Command::new_project; });
+    command
+        .add_option_function<std::string>(
+            "NAME", [&line](std::string const& folder) { line.operands.push_back(folder); },
+            "Its folder; no file in it is overwritten")
+        ->required()
+        ->type_name("");
+    command.add_flag("--cmake", line.uses_cmake, "Make a CMake project of C++ and Janus instead");
+}
+
 void add_schema(CLI::App& app, CommandLine& line, std::string& format)
 {
     CLI::App& command =
@@ -112,6 +125,7 @@ void add_schema(CLI::App& app, CommandLine& line, std::string& format)
 
 void add_tools(CLI::App& app, CommandLine& line, std::string& format)
 {
+    add_new(app, line);
     add_state(app, line, format);
     add_schema(app, line, format);
     add_cluster(app, line, format);

@@ -1,5 +1,5 @@
 #pragma once
-//! The command lines of `state`, `schema`, `cluster` and `cert`, which a tool of the runtime obeys.
+//! The command lines of the commands that build no program, such as `new`, `state` and `cluster`.
 
 #include "driver/command_line.hpp"
 

@@ -105,4 +105,22 @@ std::optional<std::string> write_if_different(std::filesystem::path const& path,
     return replace_file(path, content);
 }
 
+std::optional<std::string> create_file(std::filesystem::path const& path, std::string_view content)
+{
+    std::error_code error;
+    if (path.has_parent_path())
+        std::filesystem::create_directories(path.parent_path(), error);
+    if (error)
+        return cannot_write(path, error.value());
+    Descriptor file{::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666)};
+    if (file.fd() < 0)
+        return cannot_write(path, errno);
+    if (!write_all(file.fd(), content) || !file.close()) {
+        int const reason = errno;
+        ::unlink(path.c_str());
+        return cannot_write(path, reason);
+    }
+    return std::nullopt;
+}
+
 } // namespace janus::driver
