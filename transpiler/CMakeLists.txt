@@ -50,7 +50,7 @@ file(RELATIVE_PATH toolchain_file
 target_compile_definitions(janus_compiler PRIVATE
   JANUS_VERSION="${PROJECT_VERSION}"
   JANUS_TOOLCHAIN_FILE="${toolchain_file}")
-target_link_libraries(janus_compiler PRIVATE taocpp::pegtl CLI11::CLI11)
+target_link_libraries(janus_compiler PRIVATE taocpp::pegtl CLI11::CLI11 ${CMAKE_DL_LIBS})
 janus_contain_fmt(janus_compiler)
 janus_contain_toml(janus_compiler "${CMAKE_CURRENT_SOURCE_DIR}/driver/project.cpp")
 

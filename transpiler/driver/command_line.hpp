@@ -25,7 +25,8 @@ enum class Command {
     cache,
     state,
     schema,
-    new_project
+    new_project,
+    doctor
 };
 
 struct CommandLine {

@@ -20,6 +20,8 @@ int schema_command(CommandLine const& line);
 int cache_command(CommandLine const& line);
 /// Makes a project from templates/project. Never overwrites a file.
 int new_command(CommandLine const& line);
+/// Prints what this machine has and lacks. Returns 1 if it cannot build programs.
+int doctor_command(CommandLine const& line);
 /// Comes back only if the program could not be started, or after `--watch`.
 int run_command(CommandLine const& line);
 /// Writes an optimised executable. If that fails, the previous one stays in place.

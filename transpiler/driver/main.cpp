@@ -61,6 +61,8 @@ static int run(CommandLine& line)
         return cache_command(line);
     case Command::new_project:
         return new_command(line);
+    case Command::doctor:
+        return doctor_command(line);
     case Command::build:
         return build_command(line);
     case Command::run:

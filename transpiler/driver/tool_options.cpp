@@ -105,6 +105,13 @@ void add_new(CLI::App& app, CommandLine& line)
     command.add_flag("--cmake", line.uses_cmake, "Make a CMake project of C++ and Janus instead");
 }
 
+void add_doctor(CLI::App& app, CommandLine& line)
+{
+    app.add_subcommand("doctor", "Report what this machine lacks to build programs")
+        ->callback([&line] { line.command = Command::doctor; })
+        ->footer("Exit codes: 0 programs can be built, 1 something required is missing.");
+}
+
 void add_schema(CLI::App& app, CommandLine& line, std::string& format)
 {
     CLI::App& command =
@@ -126,6 +133,7 @@ void add_schema(CLI::App& app, CommandLine& line, std::string& format)
 void add_tools(CLI::App& app, CommandLine& line, std::string& format)
 {
     add_new(app, line);
+    add_doctor(app, line);
     add_state(app, line, format);
     add_schema(app, line, format);
     add_cluster(app, line, format);
