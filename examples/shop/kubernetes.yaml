@@ -1,5 +1,5 @@
 # Three nodes of the shop; see docs/operating.md. They find each other through the store, so they
-# need neither a Service nor access to the API.
+# need no access to the API. The Service is only for their HTTP clients.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -21,11 +21,14 @@ spec:
           image: registry.example/shop:1
           args:
             - --cluster=shop
-            - --serve
             - --tls=/etc/shop/tls
             - --admin=0.0.0.0:7471
             - --drain-delay=5s
             - --log-format=json
+            - http
+            - "8080"
+          ports:
+            - { name: http, containerPort: 8080 }
           env:
             - name: JANUS_STORE
               valueFrom: { secretKeyRef: { name: shop-store, key: url } }
@@ -43,3 +46,12 @@ spec:
         # spiffe://DOMAIN/janus/shop. Mount it without subPath, so that renewals reach the pod.
         - name: tls
           secret: { secretName: shop-tls }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop
+spec:
+  selector: { app: shop }
+  ports:
+    - { port: 80, targetPort: http }

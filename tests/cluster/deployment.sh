@@ -3,7 +3,7 @@
 # docs/operating.md names.
 source "$(dirname "$0")/setting.sh"
 unit=$root/examples/shop/shop.service manifest=$root/examples/shop/kubernetes.yaml
-here='s|/etc/shop/||; s|:7471|:0|'
+here='s|/etc/shop/||; s|:7471|:0|; s|"\?8080"\?|0|'
 janusc cert shop tls
 # The folder may also hold a certificate for HTTPS, which the cluster must not take for its own.
 janusc cert test web && cp web/node.pem tls/cert.pem && cp web/node.key tls/key.pem
@@ -26,7 +26,7 @@ for names in ca.pem:ca.crt node.pem:tls.crt node.key:tls.key; do
 done
 # shellcheck disable=SC2046
 POD_IP=127.0.0.9 join_node b shop --listen '[::]:0' \
-    $(sed -n "s|/etc/shop/tls|secret|; $here; s|^ *- --|--|p" "$manifest")
+    $(sed -n "s|/etc/shop/tls|secret|; $here; /args:/,/ports:/s|^ *- ||p" "$manifest")
 has_said b '^{"time":[0-9]*,"level":"info","message":".* is up at 127.0.0.9:[0-9]*"}$' ||
     give_up "no JSON, or not the pod's address"
 admin=127.0.0.1:$(sed -n 's|.*http://0.0.0.0:\([0-9]*\).*|\1|p' b.log)
@@ -34,6 +34,14 @@ export no_proxy='*'
 for path in $(grep -o 'path: /[a-z]*' "$manifest" | cut -c7-); do
     await prints ok curl -fs "$admin$path"
 done
+
+# Both nodes serve the same carts over HTTP.
+cart_on() { # NODE
+    await has_said "$1" "carts are served on port"
+    echo "127.0.0.1:$(sed -n 's/.*carts are served on port \([0-9]*\).*/\1/p' "$1.log")/carts/bob"
+}
+expect '["bread"]' curl -fs -d bread "$(cart_on a)"
+expect '["bread"]' curl -fs "$(cart_on b)"
 
 series() { curl -fs "$admin/metrics" | sed '/^#/d; s/ [^ ]*$//'; }
 series >series_at_start
