@@ -31,6 +31,7 @@ add_subdirectory(runtime-lib)
 add_subdirectory(transpiler)
 include(JanusAddSources)
 include(JanusInstall)
+include(JanusPackage)
 
 if(JANUS_BUILD_EXAMPLES)
   add_subdirectory(examples)

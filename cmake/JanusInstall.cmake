@@ -12,6 +12,11 @@ set(transpiler_package_dir "${CMAKE_INSTALL_LIBDIR}/cmake/JanusTranspiler")
 if(TARGET janusc)
   install(TARGETS janusc EXPORT JanusTranspilerTargets
     RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT Transpiler)
+  install(FILES "${CMAKE_CURRENT_LIST_DIR}/package/janusc.1"
+    DESTINATION "${CMAKE_INSTALL_MANDIR}/man1" COMPONENT Transpiler)
+  install(FILES "${CMAKE_CURRENT_LIST_DIR}/package/janusc.bash" RENAME janusc
+    DESTINATION "${CMAKE_INSTALL_DATADIR}/bash-completion/completions" COMPONENT Transpiler)
+  install(DIRECTORY docs/ DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT Transpiler)
   install(EXPORT JanusTranspilerTargets NAMESPACE janus::
     DESTINATION "${transpiler_package_dir}" COMPONENT Transpiler)
   configure_file("${CMAKE_CURRENT_LIST_DIR}/JanusTranspilerConfig.cmake.in"
@@ -40,7 +45,7 @@ endif()
 if(TARGET janus_precompiled)
   install(CODE "
     set(janusc \"\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_BINDIR}/janusc\")
-    if(\"\$ENV{DESTDIR}\" STREQUAL \"\" AND EXISTS \"\${janusc}\")
+    if(\"\$ENV{DESTDIR}\$ENV{JANUS_PACKAGING}\" STREQUAL \"\" AND EXISTS \"\${janusc}\")
       message(STATUS \"Precompiling the runtime's headers\")
       execute_process(COMMAND \"\${janusc}\" cache precompile)
     endif()" COMPONENT Runtime)

@@ -1,0 +1,35 @@
+# What CPack makes of the install rules: a Debian package and a relocatable archive. `./dev package`
+# runs it.
+
+if(NOT PROJECT_IS_TOP_LEVEL OR NOT JANUS_INSTALL OR NOT TARGET janusc)
+  return()
+endif()
+
+set(package_files "${CMAKE_CURRENT_LIST_DIR}/package")
+set(CPACK_GENERATOR DEB TGZ)
+set(CPACK_VERBATIM_VARIABLES ON)
+set(CPACK_PACKAGE_NAME janus)
+set(CPACK_PACKAGE_CONTACT "The Janus maintainers" CACHE STRING "Maintainer of the Debian package")
+set(CPACK_PACKAGE_DESCRIPTION "\
+janusc translates Janus, a small language of actors, durable grains and
+supervisors, into C++20. It builds, runs and tests such programs with the
+runtime library in this package.")
+set(CPACK_PACKAGE_FILE_NAME
+  "janus-${PROJECT_VERSION}-${CMAKE_SYSTEM_NAME}-${CMAKE_SYSTEM_PROCESSOR}")
+set(CPACK_PROJECT_CONFIG_FILE "${package_files}/PackagingEnvironment.cmake")
+
+set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
+set(CPACK_DEBIAN_PACKAGE_SECTION devel)
+# dpkg-shlibdeps finds what janusc needs to start. The others are needed to build a program.
+set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "g++ (>= 4:12), libssl-dev, libsqlite3-dev, zlib1g-dev, \
+libboost${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}-dev | libboost-dev (>= 1.81)")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "clang-19, mold, libpq5")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "cmake, gdb, bash-completion")
+set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
+foreach(script postinst prerm)
+  configure_file("${package_files}/${script}.in" "${PROJECT_BINARY_DIR}/package/${script}" @ONLY)
+  list(APPEND CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA "${PROJECT_BINARY_DIR}/package/${script}")
+endforeach()
+
+include(CPack)
