@@ -29,4 +29,9 @@ mkdir janus
 echo '#include <boost/absent.hpp>' >janus/actor.hpp
 doctor 1 '^MISSING  *headers: .*boost/absent.hpp.*install Boost' '^optional .*--static' 'libz\.a'
 
+# The Debian package puts the runtime's headers into a folder that must not be named to g++.
+printf 'compiler g++\ninclude /usr/include\n' >toolchain.txt
+echo '#include <cstdlib>' >janus/actor.hpp
+JANUS_CXXFLAGS=-I. doctor 0 '^ok  *headers'
+
 finish

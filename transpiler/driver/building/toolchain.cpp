@@ -144,9 +144,10 @@ private:
             toolchain.link_flags.push_back(value);
         } else if (key == "include" || key == "system") {
             std::string const folder = absolute(value).string();
-            // Warnings are wanted about the program, not about the runtime.
-            toolchain.compile_flags.push_back("-isystem");
-            toolchain.compile_flags.push_back(folder);
+            // Warnings are wanted about the program, not about the runtime. Compilers search
+            // /usr/include anyway, and naming it breaks #include_next in their own headers.
+            if (std::error_code error; !fs::equivalent(folder, "/usr/include", error))
+                toolchain.compile_flags.insert(toolchain.compile_flags.end(), {"-isystem", folder});
             if (key == "include")
                 toolchain.include_folders.emplace_back(folder);
         } else if (key == "link") {
@@ -208,7 +209,7 @@ void identify(Toolchain& toolchain, BuildCache const* cache)
     for (std::string const& flag : toolchain.compile_flags)
         hash.add(flag);
     for (fs::path const& folder : toolchain.include_folders)
-        add_folder(hash, folder);
+        add_folder(hash, folder / "janus"); // the folder may hold all headers of the system
     toolchain.compile_identity = hash.text();
     for (std::string const& flag : toolchain.link_flags)
         hash.add(flag);
