@@ -26,7 +26,7 @@ endif()
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${JANUS_BUILD_TREE}/${CMAKE_INSTALL_BINDIR}")
 set(CMAKE_ARCHIVE_OUTPUT_DIRECTORY "${JANUS_BUILD_TREE}/${CMAKE_INSTALL_LIBDIR}")
 
-add_subdirectory(external)
+add_subdirectory(cmake/external)
 add_subdirectory(runtime-lib)
 add_subdirectory(transpiler)
 include(JanusAddSources)

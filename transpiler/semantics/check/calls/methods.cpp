@@ -68,15 +68,8 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
     if (type->kind == TypeKind::array && arguments.written.empty() &&
         (name.text == "len" || name.text == "length"))
         return parts_.members.array_length(receiver, arguments.span);
-    // `list[a..<b].sort()` changes the list, as it does through a `let`.
-    if (receiver->kind == ExprKind::slice && type->structure == environment_.builtins.list &&
-        std::ranges::any_of(
-            methods_of(environment_, environment_.slice(type->arguments[0]), name.text),
-            &Function::mutates_self) &&
-        path_of(*as<Slice>(*receiver).base)) {
-        receiver->type = environment_.slice(type->arguments[0]);
+    if (parts_.members.view_for_change(*receiver, name.text))
         return call_method(receiver, name, arguments, expected);
-    }
     // A number that is still open has the methods of what it becomes by itself.
     std::vector<Function*> methods =
         methods_of(environment_, type->open ? inference_.shown(type) : type, name.text);

@@ -137,6 +137,19 @@ Expr* Members::elements_of(Expr* array, Function const& method, Span span)
     return convert(Conversion::to_slice, array, environment_.slice(element));
 }
 
+bool Members::view_for_change(Expr& receiver, std::string_view method)
+{
+    TypeRef const type = resolve(receiver.type);
+    if (receiver.kind != ExprKind::slice || type->structure != environment_.builtins.list ||
+        !path_of(*as<Slice>(receiver).base))
+        return false;
+    TypeRef const view = environment_.slice(type->arguments[0]);
+    if (std::ranges::none_of(methods_of(environment_, view, method), &Function::mutates_self))
+        return false;
+    receiver.type = view;
+    return true;
+}
+
 void Members::as_view(Expr* value)
 {
     TypeRef const type = resolve(value->type);

@@ -23,6 +23,9 @@ public:
     Expr* elements_of(Expr* array, Function const& method, Span span);
     /// `let part = xs[a..b]` of a `var` is a view, as it is where `[]T` is written.
     void as_view(Expr* value);
+    /// Makes `list[a..<b]` a view if the method changes it, so that `sort()` changes the list.
+    /// Returns whether it has done so.
+    bool view_for_change(Expr& receiver, std::string_view method);
 
 private:
     Expr* element_of(Expr* base, ast::TupleIndex const& expression);
