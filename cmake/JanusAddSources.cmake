@@ -13,6 +13,11 @@
 
 include_guard(GLOBAL)
 
+# A function uses the policies that hold where it is defined. This one allows CODEGEN.
+if(POLICY CMP0171)
+  cmake_policy(SET CMP0171 NEW)
+endif()
+
 # Sets `result` to the absolute path of `source` and checks that it is below the module root.
 function(janus_source_path result source module_root)
   cmake_path(ABSOLUTE_PATH source NORMALIZE OUTPUT_VARIABLE path)

@@ -15,7 +15,8 @@ find_program(JANUS_QUICK_COMPILER clang++-19 DOC "Compiles for `janusc run`; OFF
 # Writes one such file: `include` and `archive` say where the runtime is.
 function(janus_write_toolchain path include archive)
   set(libraries ${ARGN})
-  set(lines "compiler ${CMAKE_CXX_COMPILER}" "flag -std=c++20" "flag -pthread")
+  set(lines "compiler ${CMAKE_CXX_COMPILER}" "flag -std=c++20" "flag -pthread"
+    "flag -ffp-contract=off")
   if(JANUS_SANITIZE)
     list(APPEND lines "flag -fsanitize=${JANUS_SANITIZE}" "flag -fno-omit-frame-pointer")
     if(JANUS_SANITIZE MATCHES "undefined")

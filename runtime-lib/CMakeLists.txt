@@ -35,6 +35,8 @@ set_source_files_properties("${debugger}" PROPERTIES
 # loaded late.
 target_compile_options(janus_runtime PRIVATE -ftls-model=initial-exec
   $<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>)
+# Fusing a multiplication with an addition would make results depend on the processor.
+target_compile_options(janus_runtime PUBLIC $<$<COMPILE_LANGUAGE:CXX>:-ffp-contract=off>)
 target_sources(janus_runtime PUBLIC
   FILE_SET HEADERS BASE_DIRS "${CMAKE_CURRENT_SOURCE_DIR}/include" FILES ${headers})
 target_include_directories(janus_runtime PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/src")

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <iostream>
+#include <memory>
 
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
@@ -31,8 +32,11 @@ Identity new_identity(char const* name, int days, Identity const* authority, Ext
     ASN1_INTEGER_set_uint64(X509_get_serialNumber(certificate), detail::RealRandom().next());
     X509_time_adj_ex(X509_getm_notBefore(certificate), -1, 0, nullptr); // clocks differ
     X509_time_adj_ex(X509_getm_notAfter(certificate), days, 0, nullptr);
-    X509_NAME_add_entry_by_txt(X509_get_subject_name(certificate), "CN", MBSTRING_UTF8,
+    std::unique_ptr<X509_NAME, decltype(&X509_NAME_free)> const subject(X509_NAME_new(),
+                                                                        X509_NAME_free);
+    X509_NAME_add_entry_by_txt(subject.get(), "CN", MBSTRING_UTF8,
                                reinterpret_cast<unsigned char const*>(name), -1, -1, 0);
+    X509_set_subject_name(certificate, subject.get());
     X509_set_issuer_name(certificate, X509_get_subject_name(signer.certificate.get()));
     bool is_good = X509_set_pubkey(certificate, made.key.get()) == 1;
     X509V3_CTX context{};

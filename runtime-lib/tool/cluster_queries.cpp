@@ -4,7 +4,7 @@
 #include <iostream>
 #include <map>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "cluster_view.hpp"
 #include "seams/real_world.hpp"

@@ -3,7 +3,7 @@
 #include "driver/prepare_program.hpp"
 
 #include <filesystem>
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace janus::driver {
 

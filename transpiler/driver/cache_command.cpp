@@ -1,7 +1,7 @@
 #include "driver/building/precompiled_header.hpp"
 #include "driver/commands.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace janus::driver {
 

@@ -4,7 +4,7 @@
 #include "driver/commands.hpp"
 
 #include <dlfcn.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace janus::driver {
 

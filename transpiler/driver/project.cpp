@@ -2,7 +2,7 @@
 
 #include "driver/disk.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <toml_library.hpp>
 
 namespace janus::driver {

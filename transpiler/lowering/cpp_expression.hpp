@@ -3,6 +3,7 @@
 //! No function here fails, and all may be called from any thread.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <utility>

@@ -5,7 +5,7 @@
 #include <clocale>
 #include <ctime>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <janus/encoding.hpp>
 

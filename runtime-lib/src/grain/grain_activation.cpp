@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <janus/codec.hpp>
 #include <janus/detail/scheduler/current.hpp>

@@ -3,6 +3,7 @@
 // does no input or output, and any bytes are safe. One thread at a time uses it.
 
 #include <boost/beast/http/basic_parser.hpp>
+#include <boost/version.hpp>
 
 #include <janus/http.hpp>
 
@@ -36,7 +37,14 @@ private:
     void on_request_impl(boost::beast::http::verb, Text method, Text target, int, Code&) override;
     void on_response_impl(int status, Text, int, Code&) override;
     void on_field_impl(boost::beast::http::field, Text name, Text value, Code&) override;
-    void on_header_impl(Code&) override { has_head_ = true; }
+#if BOOST_VERSION >= 109000
+    // Older versions pass trailers to `on_field_impl`, which ignores them too.
+    void on_trailer_field_impl(boost::beast::http::field, Text, Text, Code&) override {}
+#endif
+    void on_header_impl(Code&) override
+    {
+        has_head_ = true;
+    }
     void on_body_init_impl(boost::optional<std::uint64_t> const&, Code&) override {}
     std::size_t on_body_impl(Text part, Code&) override;
     void on_chunk_header_impl(std::uint64_t, Text, Code&) override {}

@@ -1,6 +1,6 @@
 #include "http/message_writer.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace janus::detail {
 

@@ -1,7 +1,7 @@
 #include "http/server_connection.hpp"
 
 #include <boost/beast/http/status.hpp>
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <janus/encoding.hpp>
 

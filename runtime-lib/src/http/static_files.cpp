@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <janus/detail/seams/file_system.hpp>
 #include <janus/detail/task/spawn_blocking.hpp>

@@ -1,6 +1,6 @@
 // How a request becomes a WebSocket, on either side.
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <openssl/sha.h>
 
 #include <janus/values/prelude.hpp>

@@ -14,7 +14,7 @@ namespace janus::detail {
 namespace {
 
 using JsonText = boost::json::string_view;
-using JsonFailure = boost::json::error_code;
+using JsonFailure = boost::system::error_code;
 
 constexpr std::size_t json_depth_max = 512;
 

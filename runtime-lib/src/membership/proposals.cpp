@@ -1,6 +1,6 @@
 // How the roster should change, for all that this member knows.
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "membership/membership.hpp"
 

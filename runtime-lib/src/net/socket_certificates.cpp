@@ -1,6 +1,6 @@
 #include "net/socket_certificates.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 

@@ -1,6 +1,6 @@
 #include <janus/net.hpp>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <janus/nursery.hpp>
 

@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <janus/detail/node/run_on.hpp>
 #include <janus/http.hpp>

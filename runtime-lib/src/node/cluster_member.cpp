@@ -1,6 +1,6 @@
 #include "node/cluster_member.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "peer/peer.hpp"
 #include "seams/machine.hpp"

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <optional>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <toml_library.hpp>
 
 #include "store/store_address.hpp"

@@ -8,7 +8,7 @@
 #include <span>
 
 #include <CLI/CLI.hpp>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <janus/version.hpp>
 
 #include "program/command_line.hpp"

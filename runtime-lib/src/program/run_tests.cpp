@@ -7,7 +7,7 @@
 #include <vector>
 
 #include <CLI/CLI.hpp>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <janus/error.hpp>
 #include <janus/log.hpp>
 #include <janus/process.hpp>

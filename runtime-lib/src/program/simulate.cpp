@@ -6,6 +6,7 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <janus/detail/seams/file_system.hpp>
 #include <janus/error.hpp>
 #include <janus/program.hpp>

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
@@ -27,7 +27,8 @@ bool names_cluster(X509 const* certificate, std::string const& cluster)
             continue;
         }
         constexpr std::string_view scheme = "spiffe://";
-        std::string const uri(name.d.ia5->data, name.d.ia5->data + name.d.ia5->length);
+        unsigned char const* const bytes = ASN1_STRING_get0_data(name.d.ia5);
+        std::string const uri(bytes, bytes + ASN1_STRING_length(name.d.ia5));
         std::size_t const path = uri.find('/', scheme.size());
         if (uri.starts_with(scheme) && path != uri.npos &&
             uri.substr(path) == "/janus/" + cluster) {

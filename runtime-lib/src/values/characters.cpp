@@ -5,7 +5,7 @@
 #include <cwctype>
 #include <iterator>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace janus::characters {
 

@@ -2,7 +2,7 @@
 #include <janus/result.hpp>
 #include <janus/values/exit_reason.hpp>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "values/error_text.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <execinfo.h>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace janus {
 

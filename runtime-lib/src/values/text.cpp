@@ -1,5 +1,7 @@
 #include <janus/values/text.hpp>
 
+#include <algorithm>
+#include <charconv>
 #include <cmath>
 
 #include <fmt/format.h>
@@ -32,17 +34,42 @@ void write_signed(std::string& out, i128 value)
 
 namespace {
 
-// Shortest digits that read back as the same float, with at least one decimal.
+// Writes the shortest digits that read back as the same float. Numbers from 0.0001 to below 1e16
+// have no exponent and at least one decimal. The form is chosen here because that of fmt depends
+// on its version.
 template <class F> void write_shortest(std::string& out, F value)
 {
     if (std::isnan(value)) {
         out += "nan";
         return;
     }
-    std::size_t const start = out.size();
-    fmt::format_to(std::back_inserter(out), "{}", value);
-    if (std::isfinite(value) && out.find_first_of(".e", start) == std::string::npos) {
-        out += ".0";
+    if (std::signbit(value)) {
+        out += '-';
+    }
+    if (std::isinf(value)) {
+        out += "inf";
+        return;
+    }
+    char text[32];
+    char* const end =
+        std::to_chars(text, text + sizeof text, std::abs(value), std::chars_format::scientific).ptr;
+    char* const mark = std::find(text, end, 'e');
+    int exponent = 0;
+    std::from_chars(mark + (mark[1] == '+' ? 2 : 1), end, exponent);
+    if (exponent < -4 || exponent >= 16) {
+        out.append(text, end);
+        return;
+    }
+    std::string_view const digits(text, std::remove(text, mark, '.'));
+    if (exponent < 0) {
+        out.append("0.").append(static_cast<std::size_t>(-exponent - 1), '0').append(digits);
+        return;
+    }
+    auto const whole = static_cast<std::size_t>(exponent + 1);
+    if (whole < digits.size()) {
+        out.append(digits.substr(0, whole)).append(".").append(digits.substr(whole));
+    } else {
+        out.append(digits).append(whole - digits.size(), '0').append(".0");
     }
 }
 

@@ -2,7 +2,7 @@
 
 #include <catch2/catch.hpp>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "http/message_reader.hpp"
 

@@ -24,6 +24,11 @@ TEST_CASE("numbers print as Janus shows them", "[text]")
     CHECK(to_text(0.1f) == "0.1");
     CHECK(to_text(-0.0) == "-0.0");
     CHECK(to_text(1e300) == "1e+300");
+    CHECK(to_text(16777216.0F) == "16777216.0");
+    CHECK(to_text(1.234568e15F) == "1234568000000000.0");
+    CHECK(to_text(1e16) == "1e+16");
+    CHECK(to_text(-0.00012) == "-0.00012");
+    CHECK(to_text(0.000012) == "1.2e-05");
     CHECK(to_text(std::numeric_limits<double>::infinity()) == "inf");
     CHECK(to_text(std::numeric_limits<double>::quiet_NaN()) == "nan");
     CHECK(to_text(true) == "true");

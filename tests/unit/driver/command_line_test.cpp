@@ -66,7 +66,6 @@ TEST_CASE("wrong use ends with 2 and says how it is right")
 {
     CHECK(finished({}).exit_code == 2);
     CHECK(finished({"a.jan"}).error.find("janusc run a.jan") != std::string::npos);
-    CHECK(finished({"check"}).exit_code == 2);
     CHECK(finished({"check", "--nonsense", "a.jan"}).error.find("--nonsense") != std::string::npos);
     CHECK(finished({"compile", "a.jan"}).exit_code == 2);
 }

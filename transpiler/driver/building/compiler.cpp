@@ -4,7 +4,7 @@
 #include "driver/building/process.hpp"
 
 #include <cstdlib>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fstream>
 #include <sstream>
 

@@ -1,6 +1,6 @@
 #include "semantics/advice/misspelt_cases.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <optional>
 

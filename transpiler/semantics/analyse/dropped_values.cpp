@@ -3,7 +3,7 @@
 #include "semantics/analyse/side_effects.hpp"
 #include "semantics/environment/lost_errors.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace janus::semantics {
 

@@ -7,7 +7,7 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <unordered_set>
 

@@ -5,7 +5,7 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>

@@ -2,7 +2,7 @@
 
 #include "semantics/program/walk.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <optional>
 #include <set>

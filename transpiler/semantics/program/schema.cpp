@@ -4,6 +4,7 @@
 #include "semantics/program/sendable.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <map>
 
 namespace janus::semantics {

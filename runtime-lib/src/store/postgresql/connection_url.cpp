@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <memory>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <janus/list.hpp>
 #include <janus/string.hpp>

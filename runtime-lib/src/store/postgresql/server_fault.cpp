@@ -1,6 +1,6 @@
 #include "store/postgresql/server_fault.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "store/postgresql/connection_url.hpp"
 

@@ -4,7 +4,7 @@
 #include "semantics/advice/misspelt_cases.hpp"
 #include "semantics/check/body/parts.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
