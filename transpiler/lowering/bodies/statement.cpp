@@ -208,6 +208,13 @@ void Body::assign(Stmt& statement)
     cpp::Expr const target = place(*made.target, effect_of(*made.value));
     if (made.compound)
         return compound_assign(made, target);
+    // C++ evaluates the right side first, but g++ does not if that is a struct built in braces.
+    if (!is_small(made.value->type) && !is_void(made.value->type) && can_move(*made.target) &&
+        disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target))) {
+        cpp::Expr result = value(*made.value, use_give);
+        cpp::Expr early = cpp::name(temporary("value", made.target->type, std::move(result)));
+        return add(cpp::assign(target, cpp::move(std::move(early))));
+    }
     // C++ would read `tree.children[0]` while it overwrites `tree`.
     if (!is_small(made.value->type) && !is_void(made.value->type) &&
         semantics::may_change(module_.program, accesses_during(made), *made.value)) {
