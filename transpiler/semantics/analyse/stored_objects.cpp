@@ -1,12 +1,14 @@
 #include "semantics/analyse/stored_objects.hpp"
 
 #include "semantics/analyse/sent_values.hpp"
+#include "semantics/program/access.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
 #include <span>
+#include <unordered_map>
 #include <unordered_set>
 
 namespace janus::semantics {
@@ -73,10 +75,8 @@ public:
     {
         if (slot->kind == StmtKind::assign)
             store(as<Assign>(*slot).value);
-        // A local without a name holds an argument for a call that is made later.
-        auto const* const let = slot->kind == StmtKind::let ? &as<Let>(*slot) : nullptr;
-        if (let && !(let->local && (let->local->reference || let->local->name.empty())))
-            store(let->value);
+        else if (slot->kind == StmtKind::let)
+            visit_let(as<Let>(*slot));
         for_each_child(*slot, *this);
     }
 
@@ -85,6 +85,9 @@ public:
         // The parts of a literal, and the operand of a new trait object, are stored themselves.
         if (!value || is_literal_of_parts(*value) || !holds_objects(value->type))
             return;
+        // The copy is made where the operand was evaluated, before later operands can change it.
+        if (std::optional<Path> const path = path_of(*value); path && held_.contains(path->local))
+            store(held_.at(path->local));
         if (value->kind != ExprKind::convert)
             value->copies_objects = true;
         else if (as<Convert>(*value).conversion != Conversion::dynamic)
@@ -92,6 +95,16 @@ public:
     }
 
 private:
+    void visit_let(Let const& let)
+    {
+        if (let.local && let.local->reference)
+            return;
+        if (let.local && let.local->name.empty())
+            held_[let.local] = let.value;
+        else
+            store(let.value);
+    }
+
     void store_all(std::span<Expr* const> values)
     {
         for (Expr* value : values)
@@ -132,6 +145,8 @@ private:
 
     Program const& program_;
     std::unordered_set<Trait const*> traits_;
+    /// The operands that locals without a name hold for a later call or assignment.
+    std::unordered_map<Local const*, Expr*> held_;
 };
 
 } // namespace
