@@ -34,13 +34,6 @@ function(janus_precompile target)
   endif()
 endfunction()
 
-# g++ compiles what gets installed as it does for users, so that the tests show a missing include.
-function(janus_precompile_installed target)
-  if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    janus_precompile(${target} ${ARGN})
-  endif()
-endfunction()
-
 # Compiles the files of each folder together, a few in one go: most of the time goes into reading
 # headers. Names in unnamed namespaces therefore have to differ within a folder. g++ takes such
 # files for headers, in which types of unnamed namespaces would be a fault; clang complains of names
@@ -61,5 +54,15 @@ function(janus_compile_together target)
     math(EXPR part "${position} / ${files_in_one_go}")
     set_source_files_properties("${source}" PROPERTIES UNITY_GROUP "${group}_${part}")
     math(EXPR position "${position} + 1")
+  endforeach()
+endfunction()
+
+# Compiles all sources below the given folders as one file. It follows janus_compile_together(), and
+# names in unnamed namespaces have to differ throughout these folders. Each file instantiates the
+# same containers anew, so a few large files take less than half the time of one for each folder.
+function(janus_compile_as_one group)
+  foreach(folder IN LISTS ARGN)
+    janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}/${folder}")
+    set_source_files_properties(${sources} PROPERTIES UNITY_GROUP "${group}")
   endforeach()
 endfunction()

@@ -10,7 +10,6 @@ endif()
 add_library(janus_runtime STATIC ${sources})
 add_library(janus::runtime ALIAS janus_runtime)
 janus_own_target(janus_runtime)
-janus_precompile_installed(janus_runtime <chrono> <janus/values.hpp>)
 set_target_properties(janus_runtime PROPERTIES
   EXPORT_NAME runtime
   POSITION_INDEPENDENT_CODE ON)
@@ -23,6 +22,15 @@ set(message_path actor/cancellation.cpp actor/interleaved.cpp actor/turn.cpp mem
   scheduler/idle_worker.cpp scheduler/worker.cpp task/channel_queue.cpp task/selection.cpp)
 list(TRANSFORM message_path PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/src/")
 set_source_files_properties(${message_path} PROPERTIES UNITY_GROUP message_path)
+# Small objects let the linker leave out what a program does not use. A debug build gives that up
+# to be built sooner.
+if(CMAKE_BUILD_TYPE STREQUAL "Debug")
+  janus_compile_as_one(actors src/values src/codec src/seams src/observe src/memory src/scheduler
+    src/message src/actor src/task)
+  janus_compile_as_one(grains src/encoding src/json src/store src/grain src/supervision src/files)
+  janus_compile_as_one(sockets src/net src/http src/transport)
+  janus_compile_as_one(cluster src/wire src/peer src/membership src/placement src/node src/sim)
+endif()
 # The scripts of gdb travel in the library, with the types they read.
 set(debugger "${CMAKE_CURRENT_SOURCE_DIR}/src/message/debugger.cpp")
 set(gdb_scripts "${CMAKE_CURRENT_SOURCE_DIR}/gdb")

@@ -40,9 +40,12 @@ janus_embed_templates(project driver/project_templates.hpp)
 
 janus_own_target(janus_compiler)
 janus_exempt_from_sanitizers(janus_compiler)
-janus_precompile_installed(janus_compiler
-  "${CMAKE_CURRENT_SOURCE_DIR}/semantics/program/program.hpp")
 janus_compile_together(janus_compiler ${sources})
+janus_compile_as_one(syntax source diagnostics syntax)
+janus_compile_as_one(semantics semantics)
+janus_compile_as_one(check semantics/check)
+janus_compile_as_one(lowering lowering emit)
+janus_compile_as_one(driver driver)
 target_include_directories(janus_compiler PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 # From janusc's own place to what `run` builds programs with.
 file(RELATIVE_PATH toolchain_file

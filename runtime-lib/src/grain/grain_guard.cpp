@@ -71,9 +71,9 @@ private:
 
 enum class Wanted : std::uint8_t { awake, asleep };
 
-class Order final : public Call {
+class GuardOrder final : public Call {
 public:
-    Order(Wanted wanted, Address guard, std::shared_ptr<Told> told)
+    GuardOrder(Wanted wanted, Address guard, std::shared_ptr<Told> told)
         : wanted_(wanted), guard_(guard), told_(std::move(told))
     {}
 
@@ -129,7 +129,7 @@ private:
     Behaviour until(Wanted wanted)
     {
         auto const told = std::make_shared<Told>();
-        post_call(grain_, std::make_shared<Order>(wanted, address_of(cell_), told));
+        post_call(grain_, std::make_shared<GuardOrder>(wanted, address_of(cell_), told));
         Until until(cell_, *told);
         co_await until;
     }

@@ -11,16 +11,16 @@ namespace {
 
 constexpr std::size_t slab_length = 32;
 
-struct Depot {
+struct FreeCells {
     Lock lock;
     MemoryRegion memory;
     Runnable* free = nullptr;
 };
 
 // Never destroyed: references outlive everything.
-Depot& depot()
+FreeCells& free_cells()
 {
-    static Depot* const instance = new Depot;
+    static FreeCells* const instance = new FreeCells;
     return *instance;
 }
 
@@ -28,7 +28,7 @@ Depot& depot()
 
 Cell& take_cell()
 {
-    Depot& supply = depot();
+    FreeCells& supply = free_cells();
     LockGuard guard(supply.lock);
     if (supply.free == nullptr) {
         auto* const slab = static_cast<Cell*>(supply.memory.cut(slab_length * sizeof(Cell)));
@@ -45,7 +45,7 @@ Cell& take_cell()
 
 void return_cell(Cell& cell) noexcept
 {
-    Depot& supply = depot();
+    FreeCells& supply = free_cells();
     LockGuard guard(supply.lock);
     cell.link = supply.free;
     supply.free = &cell;

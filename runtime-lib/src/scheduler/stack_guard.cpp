@@ -23,8 +23,8 @@ struct GuardedRange {
 };
 
 thread_local constinit GuardedRange guarded{0, 0};
-std::atomic<DescribeThread> describe_actor{nullptr};
-std::atomic<DescribeThread> describe_message{nullptr};
+std::atomic<DescribeThread> actor_describer{nullptr};
+std::atomic<DescribeThread> message_describer{nullptr};
 struct sigaction previous_action;
 
 GuardedRange range_of_this_thread()
@@ -57,10 +57,10 @@ extern "C" void janus_on_fault(int, siginfo_t* info, void*)
         char buffer[256];
         write_error("stack exhausted: ");
         write_error(
-            {buffer, describe_actor.load(std::memory_order_relaxed)(buffer, sizeof buffer)});
+            {buffer, actor_describer.load(std::memory_order_relaxed)(buffer, sizeof buffer)});
         ::alarm(patience);
         write_error(
-            {buffer, describe_message.load(std::memory_order_relaxed)(buffer, sizeof buffer)});
+            {buffer, message_describer.load(std::memory_order_relaxed)(buffer, sizeof buffer)});
         write_error(" (a recursion that does not end, or goes too deep)\n");
     }
     // The same instruction faults again, and now as if nobody had listened.
@@ -95,8 +95,8 @@ StackGuard::~StackGuard()
 
 void report_exhausted_stacks(DescribeThread actor, DescribeThread message)
 {
-    describe_message.store(message);
-    if (JANUS_SANITIZED || describe_actor.exchange(actor) != nullptr) {
+    message_describer.store(message);
+    if (JANUS_SANITIZED || actor_describer.exchange(actor) != nullptr) {
         return;
     }
     struct sigaction action = {};

@@ -33,7 +33,7 @@ bool has_aliases(Computation const& round)
 }
 
 /// `list` or `list[row]`.
-struct Path {
+struct ListPath {
     Expr* list = nullptr;
     Expr* row = nullptr;
     bool is_written = false;
@@ -45,9 +45,9 @@ Local const* local_of(Expr const* node)
 }
 
 /// The way to the element, if it is the same in each round.
-std::optional<Path> steady_path(Index const& element, Computation const& round)
+std::optional<ListPath> steady_path(Index const& element, Computation const& round)
 {
-    Path path{element.base};
+    ListPath path{element.base};
     if (element.base->kind == ExprKind::index)
         path = {as<Index>(*element.base).base, as<Index>(*element.base).index};
     auto const list = round.variables.find(local_of(path.list));
@@ -123,7 +123,7 @@ void Body::keep_in_registers(Expr& part, Computation const& round, TightLoop& ti
 
 Body::Stmts Body::hoist(Computation const& round, bool also_to_read)
 {
-    std::vector<std::pair<Index const*, Path>> found;
+    std::vector<std::pair<Index const*, ListPath>> found;
     for (Index const* element : round.elements) {
         bool const is_its_row = !found.empty() && found.back().first->base == element;
         if (auto const path = steady_path(*element, round); path && !is_its_row)

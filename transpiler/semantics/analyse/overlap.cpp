@@ -20,7 +20,7 @@ struct Meeting {
     std::size_t end = 0;   // up to, but not including, this one.
     bool diverges = false; // It then takes a step that the place does not.
 };
-using Test = std::function<bool(Path const& place, Meeting const&)>;
+using MeetingTest = std::function<bool(Path const& place, Meeting const&)>;
 
 bool begins_at_view(Path const& path)
 {
@@ -54,7 +54,7 @@ bool is_same_variable(Path const& a, Path const& b)
 
 /// Compares the steps of the access from `from` on with those of the place from `first` on.
 bool meets_at(Access const& access, std::size_t from, Path const& place, std::size_t first,
-              Test const& test)
+              MeetingTest const& test)
 {
     auto const& steps = access.path.steps;
     Meeting meeting{access.kind, first, first};
@@ -68,7 +68,7 @@ bool meets_at(Access const& access, std::size_t from, Path const& place, std::si
     return !leaves_place && test(place, meeting);
 }
 
-bool meets(Access const& access, Path const& place, Test const& test)
+bool meets(Access const& access, Path const& place, MeetingTest const& test)
 {
     Path const& path = access.path;
     if (is_same_variable(path, place))
@@ -98,7 +98,8 @@ bool meets(Access const& access, Path const& place, Test const& test)
     return false;
 }
 
-bool any_meets(Program const& program, Accesses const& code, Path const& place, Test const& test)
+bool any_meets(Program const& program, Accesses const& code, Path const& place,
+               MeetingTest const& test)
 {
     if (std::optional<Path> const rest = place.behind_view())
         if (any_meets(program, code, *rest, test))
@@ -124,7 +125,7 @@ bool any_meets(Program const& program, Accesses const& code, Path const& place, 
            (code.calls_impls && meets_any_of(program.of_impls));
 }
 
-bool any_meets_visibly(Accesses const& code, Path const& place, Test const& test)
+bool any_meets_visibly(Accesses const& code, Path const& place, MeetingTest const& test)
 {
     return std::ranges::any_of(code.places, [&](Access const& access) {
         return is_same_variable(access.path, place) && meets_at(access, 0, place, 0, test);

@@ -11,9 +11,9 @@ namespace {
 
 using Names = std::vector<std::string_view>;
 
-class Places {
+class AnnotationPlaces {
 public:
-    explicit Places(Environment& environment) : environment_(environment) {}
+    explicit AnnotationPlaces(Environment& environment) : environment_(environment) {}
 
     void items(ast::List<ast::Item> items)
     {
@@ -131,7 +131,7 @@ private:
 
 void check_annotation_places(Environment& environment, ast::Module const& module)
 {
-    Places{environment}.items(module.items);
+    AnnotationPlaces{environment}.items(module.items);
 }
 
 } // namespace janus::semantics

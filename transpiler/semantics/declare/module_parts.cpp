@@ -4,9 +4,9 @@ namespace janus::semantics {
 
 namespace {
 
-class Parts {
+class PartCollector {
 public:
-    explicit Parts(Environment& environment) : environment_(environment) {}
+    explicit PartCollector(Environment& environment) : environment_(environment) {}
 
     ast::Let* bind(ast::Name name, ast::Expr* value, ast::Let const& let)
     {
@@ -77,7 +77,7 @@ private:
 
 std::vector<ast::Let const*> module_parts(Environment& environment, ast::Let const& let)
 {
-    Parts parts{environment};
+    PartCollector parts{environment};
     ast::Name const whole{
         environment.keep("parts_" + std::to_string(environment.program.globals.size())),
         let.pattern->span};

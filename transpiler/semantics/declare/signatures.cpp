@@ -256,11 +256,11 @@ void SignatureResolver::attach(TypeRef owner, Function* method, Span span)
     else
         methods = &environment_.other_methods[owner];
     auto const may_take_the_same = [](Local const* one, Local const* other) {
-        return overlap(one->type, other->type);
+        return types_overlap(one->type, other->type);
     };
     for (Function const* earlier : *methods)
         if (earlier->name == method->name && earlier->kind == FunctionKind::method &&
-            overlap(earlier->owner, owner) &&
+            types_overlap(earlier->owner, owner) &&
             std::equal(earlier->parameters.begin(), earlier->parameters.end(),
                        method->parameters.begin(), method->parameters.end(), may_take_the_same))
             environment_.report(Diagnostic{
@@ -337,8 +337,9 @@ bool SignatureResolver::report_second_impl(Declared<Impl, ast::Impl> const& decl
 {
     for (auto const& other : declarations_.impls) {
         Impl const& earlier = *other.entity;
-        if (&earlier == declared.entity || !earlier.as_trait || !overlap(earlier.as_trait, trait) ||
-            !overlap(earlier.type, declared.entity->type))
+        if (&earlier == declared.entity || !earlier.as_trait ||
+            !types_overlap(earlier.as_trait, trait) ||
+            !types_overlap(earlier.type, declared.entity->type))
             continue;
         environment_.report(Diagnostic{Code::S0008, declared.syntax->trait->span,
                                        "trait `" + trait_name(trait) +

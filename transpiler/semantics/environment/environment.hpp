@@ -241,7 +241,7 @@ TypeRef iterable_element(Environment& environment, TypeRef type);
 bool is_error_type(TypeRef type);
 
 /// Whether one type may be what both say: `Box[T]` and `Box[i64]`.
-bool overlap(TypeRef first, TypeRef second);
+bool types_overlap(TypeRef first, TypeRef second);
 
 /// Methods called `name` that a value of this type has itself (inherent and through its traits);
 /// all of them if `name` is empty.

@@ -280,7 +280,7 @@ static TypeKind kind_in_cpp(TypeRef type)
                                            : type->kind;
 }
 
-bool overlap(TypeRef first, TypeRef second)
+bool types_overlap(TypeRef first, TypeRef second)
 {
     if (first == second || first->kind == TypeKind::parameter ||
         second->kind == TypeKind::parameter)
@@ -291,7 +291,7 @@ bool overlap(TypeRef first, TypeRef second)
         first->number != second->number || first->flag != second->flag)
         return false;
     return std::equal(first->arguments.begin(), first->arguments.end(), second->arguments.begin(),
-                      second->arguments.end(), overlap);
+                      second->arguments.end(), types_overlap);
 }
 
 /// Without the methods of `Box[String]` for a `Box[i64]`, if others are left.

@@ -13,9 +13,11 @@ bool can_be_viewed(TypeRef type)
            (type->kind == TypeKind::structure && type->structure->cpp_name == "janus::List");
 }
 
-class PartSearch {
+class ContainmentSearch {
 public:
-    explicit PartSearch(std::function<bool(TypeRef)> const& predicate) : predicate_(predicate) {}
+    explicit ContainmentSearch(std::function<bool(TypeRef)> const& predicate)
+        : predicate_(predicate)
+    {}
 
     bool finds(TypeRef type, bool is_declared)
     {
@@ -68,7 +70,7 @@ bool may_be_same(TypeRef left, TypeRef right)
 
 bool any_part(TypeRef type, std::function<bool(TypeRef)> const& predicate)
 {
-    return PartSearch(predicate).finds(type, false);
+    return ContainmentSearch(predicate).finds(type, false);
 }
 
 bool may_contain(TypeRef whole, TypeRef part)
