@@ -1,16 +1,33 @@
-# The libraries Janus stands on; the package list for Debian is in `dev`.
+# The libraries that Janus is built with. `./dev` installs them from cmake/dev_setup.sh.
+
+# janus_require(<name> <find_package arguments>... PACKAGES <apt> <dnf> <pacman>)
+# Finds a library, or stops with the name of the package that provides it.
+macro(janus_require name)
+  cmake_parse_arguments(required "" "" PACKAGES ${ARGN})
+  find_package(${name} ${required_UNPARSED_ARGUMENTS})
+  if(NOT ${name}_FOUND)
+    list(POP_FRONT required_PACKAGES required_apt required_dnf required_pacman)
+    message(FATAL_ERROR "Janus needs ${name}, which is missing or too old. Install it with one of\n"
+      "  apt-get install ${required_apt}\n"
+      "  dnf install ${required_dnf}\n"
+      "  pacman -S ${required_pacman}\n"
+      "or say where it is with -D${name}_ROOT=FOLDER.")
+  endif()
+endmacro()
 
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
-find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS headers)
-find_package(SQLite3 3.40 REQUIRED)
-find_package(PostgreSQL 14 REQUIRED)
-find_package(OpenSSL 3 REQUIRED)
-find_package(ZLIB REQUIRED)
-find_package(fmt 9 CONFIG REQUIRED)
-find_package(CLI11 2.1 CONFIG REQUIRED)
-find_package(tomlplusplus 3.3 CONFIG REQUIRED)
-find_package(pegtl 3.2 CONFIG REQUIRED)
+janus_require(Boost 1.81 CONFIG COMPONENTS headers
+  PACKAGES "libboost-dev (libboost1.81-dev on Debian 12)" boost-devel boost)
+janus_require(SQLite3 3.40 PACKAGES libsqlite3-dev sqlite-devel sqlite)
+janus_require(PostgreSQL 14 PACKAGES libpq-dev libpq-devel postgresql-libs)
+janus_require(OpenSSL 3 PACKAGES libssl-dev openssl-devel openssl)
+janus_require(ZLIB PACKAGES zlib1g-dev zlib-devel zlib)
+janus_require(fmt 9 CONFIG PACKAGES libfmt-dev fmt-devel fmt)
+janus_require(CLI11 2.1 CONFIG PACKAGES libcli11-dev cli11-devel cli11)
+janus_require(tomlplusplus 3.3 CONFIG
+  PACKAGES libtomlplusplus-dev tomlplusplus-devel tomlplusplus)
+janus_require(pegtl 3.2 CONFIG PACKAGES tao-pegtl-dev PEGTL-devel pegtl)
 
 # gcc brings a library that finds the places of a backtrace; every compiler links it, but only gcc
 # finds its header. Without it a backtrace shows names only.

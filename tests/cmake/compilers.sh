@@ -1,5 +1,5 @@
 #!/bin/sh
-# A compiler that is too old is refused at configuration, with what to do; others are not.
+# A compiler that is too old, or a missing library, is reported at configuration with what to do.
 set -eu
 . "$TEST_FOLDER/run_project.sh"
 
@@ -28,6 +28,10 @@ expect "g++ 12" accepted "$(configure GNU 12.2.0 "$package")"
 expect "a compiler nobody tried" accepted "$(configure Unknown 1.0 "$package")"
 expect "clang 14, Janus as a subproject" refused \
     "$(configure Clang 14.0.6 "-DJANUS_SOURCE=$JANUS_SOURCE")"
+
+expect "complaints that name the package of a missing library" 1 "$(configure GNU 12.2.0 \
+    "-DJANUS_SOURCE=$JANUS_SOURCE" -DCMAKE_DISABLE_FIND_PACKAGE_pegtl=ON |
+    grep -c "apt-get install tao-pegtl-dev")"
 
 # Without CMake the first header says it.
 said="$(echo '#include <janus/actor.hpp>' | "$CXX_COMPILER" -std=c++20 "-I$STAGING/include" -w \
