@@ -20,7 +20,7 @@ function(_janus_add_program_batch label harness number)
               "$<TARGET_FILE:${target}>" "${name}" "${CMAKE_CURRENT_SOURCE_DIR}/${program}")
     set_tests_properties("${test}" PROPERTIES LABELS ${label} TIMEOUT 120
       ENVIRONMENT "JANUS_STORE=memory")
-    if(JANUS_TEST_JANUSC_RUN AND harness STREQUAL "run_program.sh")
+    if(JANUS_TEST_ALL AND NOT JANUS_SANITIZE AND harness STREQUAL "run_program.sh")
       janus_add_program_test("${label}/${name} by janusc run" ${label}
         "${CMAKE_CURRENT_SOURCE_DIR}/${program}" --module-root "${CMAKE_CURRENT_SOURCE_DIR}")
     endif()

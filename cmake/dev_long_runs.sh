@@ -4,7 +4,7 @@
 # Sets `preset` to the build that $1 names, if it names one.
 choose_build() {
     case "$1" in
-    dev | gcc | thread | clang | full) preset="$1" ;;
+    dev | address | gcc | thread | clang | full) preset="$1" ;;
     *) return 1 ;;
     esac
 }
@@ -41,8 +41,7 @@ command_sim() {
         shift
     done
     [[ "$seeds" =~ ^[1-9][0-9]*$ ]] || fail "sim: --seeds needs a number" 2
-    set_up
-    say "building $target in build/$preset"
+    set_up_for "$preset"
     build "$preset" "$target"
     local program="$root/build/$preset/bin/$target"
     if ((${#arguments[@]} > 0)); then
@@ -63,8 +62,7 @@ command_soak() {
         esac
         shift
     done
-    set_up
-    say "building soak in build/$preset"
+    set_up_for "$preset"
     build "$preset" soak
     "$root/build/$preset/bin/soak" --seconds "$seconds" --seed "$seed"
 }
@@ -72,8 +70,7 @@ command_soak() {
 command_crash() {
     local preset=gcc
     ! choose_build "${1:-}" || shift
-    set_up
-    say "building crash_ledgers in build/$preset"
+    set_up_for "$preset"
     build "$preset" crash_ledgers
     bash "$root/tests/crash/crash.sh" "$root/build/$preset/bin/crash_ledgers" "$@"
 }
@@ -91,9 +88,8 @@ command_oracle() {
     done
     [[ "$seeds" =~ ^[1-9][0-9]*$ && "$first" =~ ^(0|[1-9][0-9]*)$ ]] ||
         fail "oracle: --seeds, --first and --seed need a number" 2
-    set_up
-    say "building oracle in build/dev"
-    build dev oracle janus_installed
-    JOBS="$jobs" bash "$root/tests/oracle/oracle.sh" "$root/build/dev" "$first" "$seeds" \
-        clang++-19 g++
+    set_up_for address
+    build address oracle janus_installed
+    JOBS="$jobs" bash "$root/tests/oracle/oracle.sh" "$root/build/address" "$first" "$seeds" \
+        "$(sed -n 's/^compiler //p' "$root"/build/address/lib*/janus/toolchain.txt)" g++
 }

@@ -1,14 +1,21 @@
-# The packages of Debian 12 that Janus needs, and how the missing ones are installed. Sourced by
-# `dev`.
+# The packages that Janus needs, and how the missing ones are installed. Sourced by `dev`.
 
+# The names in Debian and Ubuntu. Where releases differ, `a|b` takes the first that is available.
 packages=(
     g++ cmake ninja-build ccache mold gdb procps curl openssl
-    libboost1.81-dev libboost-serialization1.81-dev libboost-json1.81-dev
-    libboost-stacktrace1.81-dev
-    libfmt-dev libcli11-dev libsqlite3-dev libpq-dev zlib1g-dev libssl-dev
-    libtomlplusplus-dev
-    tao-pegtl-dev catch2 libbenchmark-dev
-    clang-19 libclang-rt-19-dev clang-format
+    "libboost1.81-dev|libboost-dev" "libboost-serialization1.81-dev|libboost-serialization-dev"
+    libfmt-dev libcli11-dev libsqlite3-dev libpq-dev zlib1g-dev libssl-dev libtomlplusplus-dev
+    tao-pegtl-dev "libcatch2-dev|catch2" "clang-19|clang"
+)
+sanitizer_packages=("libclang-rt-19-dev|libclang-rt-dev")
+dnf_packages=(
+    gcc-c++ clang cmake ninja-build mold gdb procps-ng curl openssl boost-devel fmt-devel
+    cli11-devel sqlite-devel libpq-devel zlib-devel openssl-devel tomlplusplus-devel PEGTL-devel
+    catch-devel
+)
+pacman_packages=(
+    gcc clang cmake ninja mold gdb procps-ng curl openssl boost fmt cli11 sqlite postgresql-libs
+    zlib tomlplusplus pegtl catch2
 )
 
 installed_packages() {
@@ -16,7 +23,19 @@ installed_packages() {
         sed -n 's/^installed //p'
 }
 
-# Prints the packages that are missing. With a Boost of one's own, Debian's is not wanted.
+# Prints the first of the alternatives `a|b` that is installed or that apt offers.
+choose_package() { # ALTERNATIVES INSTALLED
+    local name
+    for name in ${1//|/ }; do
+        if [[ "$1" == "$name" ]] || grep -qx -F "$name" <<<"$2" ||
+            grep -qx -F "$name" < <(apt-cache pkgnames "$name" 2>/dev/null); then
+            break
+        fi
+    done
+    echo "$name"
+}
+
+# Prints the packages that are missing. With a Boost of one's own, the system's is not wanted.
 missing_packages() {
     local package installed
     installed="$(installed_packages)"
@@ -25,8 +44,20 @@ missing_packages() {
             -n "${Boost_ROOT:-}") ]]; then
             continue
         fi
+        package="$(choose_package "$package" "$installed")"
         grep -qx -F "$package" <<<"$installed" || echo "$package"
     done
+}
+
+# On a system without apt, says what to install.
+print_package_list() {
+    if command -v dnf >/dev/null; then
+        say "Janus needs these packages: dnf install ${dnf_packages[*]}"
+    elif command -v pacman >/dev/null; then
+        say "Janus needs these packages: pacman -S --needed ${pacman_packages[*]}"
+    else
+        say "Janus needs your system's equivalents of these packages: ${pacman_packages[*]}"
+    fi
 }
 
 # Debian's default Boost, 1.74, cannot be installed beside the 1.81 headers.
@@ -53,25 +84,36 @@ as_root() {
 
 set_up() {
     if ! command -v dpkg-query >/dev/null; then
-        return 0 # not a Debian: CMake will say what it does not find
+        if ! command -v cmake >/dev/null || ! command -v ninja >/dev/null; then
+            print_package_list
+            fail "CMake or Ninja is missing. Install the packages and run this command again." 2
+        fi
+        return 0 # The configuration says which libraries it does not find.
     fi
-    local missing apt
+    local missing apt=(apt-get install --yes --no-remove --no-install-recommends)
     mapfile -t missing < <(missing_packages)
     ((${#missing[@]} > 0)) || return 0
-    apt=(apt-get install --yes --no-remove --no-install-recommends "${missing[@]}")
     if ((EUID != 0)) && ! command -v sudo >/dev/null; then
         say "these packages are missing: ${missing[*]}"
         say "Neither root nor sudo is at hand. Install them as root with:"
-        fail "${apt[*]}" 2
+        fail "${apt[*]} ${missing[*]}" 2
     fi
-    say "installing with apt: ${missing[*]}"
-    export DEBIAN_FRONTEND=noninteractive
     quietly "$root/build/apt-update.log" as_root apt-get update ||
         say "apt-get update failed; trying with the package lists at hand"
+    # Only now does apt know which of the alternatives it offers.
+    mapfile -t missing < <(missing_packages)
+    apt+=("${missing[@]}")
+    say "installing with apt: ${missing[*]}"
     if ! quietly "$root/build/apt-install.log" as_root env DEBIAN_FRONTEND=noninteractive \
         "${apt[@]}"; then
         [[ "${missing[*]}" != *libboost* ]] || explain_boost_conflict
         say "The packages could not be installed. As root, this is the line to run:"
         fail "${apt[*]}" 2
     fi
+}
+
+# Installs what the given presets need. Those with sanitizers need more than the others.
+set_up_for() { # PRESET...
+    [[ ! " $* " =~ \ (address|thread|fuzz)\  ]] || packages+=("${sanitizer_packages[@]}")
+    set_up
 }

@@ -1,10 +1,9 @@
 # Every test carries the label of its folder: `ctest -L unit`. A build for a part of the tests (the
-# presets gcc and thread) names the folders it wants in JANUS_TEST_FOLDERS.
+# presets address, gcc and thread) names the folders it wants in JANUS_TEST_FOLDERS.
 
 set(JANUS_TEST_FOLDERS "" CACHE STRING "The folders of tests to build; empty for all")
 set(JANUS_TEST_PREFIX "" CACHE STRING "What the names of the tests begin with")
 option(JANUS_TEST_ALL "Also the slow tests" OFF)
-option(JANUS_TEST_JANUSC_RUN "Each program of the language's tests also through `janusc run`" OFF)
 
 # Optimising a test takes longer than it will ever run. The libraries and the examples are built as
 # the build type says.
@@ -59,6 +58,12 @@ if(TARGET janus_runtime)
   janus_add_test_folder(runtime <janus/actor.hpp> janus_runtime fmt::fmt SQLite::SQLite3)
 endif()
 if(TARGET runtime_tests)
+  janus_compile_as_one(actors runtime/actor runtime/message runtime/scheduler runtime/task
+    runtime/supervision runtime/observe)
+  janus_compile_as_one(values runtime/values runtime/codec runtime/encoding runtime/json
+    runtime/files)
+  janus_compile_as_one(grains runtime/grain runtime/store runtime/node runtime/program)
+  janus_compile_as_one(cluster runtime/cluster runtime/sim runtime/wire runtime/net)
   target_include_directories(runtime_tests PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")
 endif()
 

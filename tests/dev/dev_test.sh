@@ -22,7 +22,12 @@ cat >"$tools/apt-get" <<'TEXT'
 echo "apt was called: $*" >&2
 exit 100
 TEXT
-chmod +x "$tools/dpkg-query" "$tools/apt-get"
+cat >"$tools/apt-cache" <<'TEXT'
+#!/bin/bash
+printf '%s\n' $OFFERED
+TEXT
+chmod +x "$tools/dpkg-query" "$tools/apt-get" "$tools/apt-cache"
+export OFFERED="libboost-dev libboost1.81-dev catch2 clang clang-19"
 
 expect() { # CODE TEXT ARGUMENT...
     local code="$1" text="$2" status=0 output
@@ -56,3 +61,16 @@ if [[ "$output" == *libboost* ]]; then
     echo "Boost is installed although Boost_ROOT is given: $output"
     exit 1
 fi
+
+# Each release gets the packages that it offers.
+expect 2 "catch2 clang-19" demo
+OFFERED="libboost-dev libcatch2-dev catch2 clang" expect 2 " libboost-dev " demo
+OFFERED="libboost-dev libcatch2-dev catch2 clang" expect 2 " libcatch2-dev clang" demo
+
+# A system without apt gets a list.
+rm "$tools/dpkg-query"
+expect 2 "your system's equivalents of these packages: gcc clang" demo
+ln -s apt-get "$tools/pacman"
+expect 2 "pacman -S --needed gcc clang" demo
+ln -s apt-get "$tools/dnf"
+expect 2 "dnf install gcc-c++ clang" demo

@@ -10,7 +10,7 @@ set -euo pipefail
 
 bin=$(find /usr/lib/postgresql/*/bin -name initdb -printf '%h\n' 2>/dev/null | sort -V | tail -1) ||
     true
-[[ -n "$bin" ]] || { echo "skipped: PostgreSQL is not installed (postgresql-15)" && exit 77; }
+[[ -n "$bin" ]] || { echo "skipped: PostgreSQL is not installed (package postgresql)" && exit 77; }
 folder=$2
 cd /
 

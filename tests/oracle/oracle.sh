@@ -25,7 +25,7 @@ flags+=(-O0 -w)
 # The runtime must be sanitized too. Only then does it bypass its memory pool, which would hide the
 # use of a freed block.
 if [[ "${flags[*]}" != *-fsanitize=*address* ]]; then
-    echo "oracle.sh: $build is not a build with AddressSanitizer; use build/dev" >&2
+    echo "oracle.sh: $build is not a build with AddressSanitizer; use build/address" >&2
     exit 2
 fi
 export ASAN_OPTIONS=detect_stack_use_after_return=1

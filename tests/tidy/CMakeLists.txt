@@ -9,4 +9,5 @@ endforeach()
 add_test(NAME "tidy: finds faults"
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/tidy_test.sh" "${tidy}" "${CMAKE_CURRENT_BINARY_DIR}/tree")
 add_test(NAME "tidy: format" COMMAND "${PROJECT_SOURCE_DIR}/dev" fmt --check)
-set_tests_properties("tidy: finds faults" "tidy: format" PROPERTIES LABELS tidy TIMEOUT 60)
+set_tests_properties("tidy: finds faults" "tidy: format" PROPERTIES
+  LABELS tidy TIMEOUT 60 SKIP_RETURN_CODE 77)

@@ -13,13 +13,13 @@ using looping::LoopMsg;
 
 namespace {
 
-constexpr std::size_t many = 512;
+constexpr std::size_t woken_count = 512;
 
 // How many asks an actor gets answered before all that another thread has woken had their turn.
 janus::Task<std::size_t> asks_meanwhile(std::vector<std::string>* notes)
 {
     std::vector<janus::ActorRef<LoopMsg>> woken;
-    for (std::size_t i = 0; i < many; ++i) {
+    for (std::size_t i = 0; i < woken_count; ++i) {
         woken.push_back(janus::spawn<Looper>("woken", notes));
     }
     auto busy = janus::spawn<Looper>("busy", notes);
@@ -31,7 +31,7 @@ janus::Task<std::size_t> asks_meanwhile(std::vector<std::string>* notes)
         }
     }).join();
     std::size_t asks = 0;
-    while (notes->size() < many) {
+    while (notes->size() < woken_count) {
         auto asking = busy.ask(LoopMsg::Ping{});
         janus::Result<std::int64_t> const answer = co_await asking;
         asks += answer.is_ok() ? 1 : 0;
@@ -48,5 +48,5 @@ TEST_CASE("two actors that talk all the time do not hold up what others have wok
     options.store = "memory";
     janus::ActorSystem system{options};
     std::vector<std::string> notes;
-    REQUIRE(system.run([&] { return asks_meanwhile(&notes); }) < 4 * many);
+    REQUIRE(system.run([&] { return asks_meanwhile(&notes); }) < 4 * woken_count);
 }

@@ -17,7 +17,7 @@ using janus::Task;
 
 namespace {
 
-bool has(std::string const& text, std::string const& part)
+bool mentions(std::string const& text, std::string const& part)
 {
     INFO(text);
     return text.find(part) != std::string::npos;
@@ -73,22 +73,22 @@ TEST_CASE("what main returns is the exit code", "[program]")
     CHECK(run({}, &seven).code == 7);
     Finished const failed = run({}, &fails);
     CHECK(failed.code == 1);
-    CHECK(has(failed.err, "Uncaught error 'boom' at "));
-    CHECK(has(failed.err, "program_test.cpp:"));
+    CHECK(mentions(failed.err, "Uncaught error 'boom' at "));
+    CHECK(mentions(failed.err, "program_test.cpp:"));
     Finished const late = run({}, &fails_later);
     CHECK(late.code == 1);
     CHECK(late.out == "unfinished line");
-    CHECK(has(late.err, "Uncaught error 'late' at "));
+    CHECK(mentions(late.err, "Uncaught error 'late' at "));
 }
 
 TEST_CASE("a panic of main is reported with its text, code and place", "[program]")
 {
     Finished const bounds = run({}, &out_of_bounds);
     CHECK(bounds.code == 1);
-    CHECK(has(bounds.err, "PANIC: index 3 out of bounds for length 0\n  P001 at "));
+    CHECK(mentions(bounds.err, "PANIC: index 3 out of bounds for length 0\n  P001 at "));
     Finished const panicked = run({}, &panics);
     CHECK(panicked.code == 1);
-    CHECK(has(panicked.err, "PANIC: on purpose\n"));
+    CHECK(mentions(panicked.err, "PANIC: on purpose\n"));
 }
 
 TEST_CASE("options end at the first other argument or at --", "[program][options]")
@@ -105,24 +105,24 @@ TEST_CASE("help and version end the program with 0", "[program][options]")
     CHECK(help.code == 0);
     for (char const* option :
          {"--workers", "--store", "--log-level", "--stuck-after", "--shutdown"}) {
-        CHECK(has(help.out, option));
+        CHECK(mentions(help.out, option));
     }
     Finished const version = run({"--version"}, &seven);
     CHECK(version.code == 0);
-    CHECK(has(version.out, "program (Janus "));
+    CHECK(mentions(version.out, "program (Janus "));
 }
 
 TEST_CASE("a wrong command line ends the program with 2 before main", "[program][options]")
 {
     Finished const unknown = run({"--wokers", "2"}, &seven);
     CHECK(unknown.code == 2);
-    CHECK(has(unknown.err, "program: unknown option '--wokers'"));
+    CHECK(mentions(unknown.err, "program: unknown option '--wokers'"));
     CHECK(run({"--workers", "0"}, &seven).code == 2);
     CHECK(run({"--workers"}, &seven).code == 2);
     CHECK(run({"--log-level", "loud"}, &seven).code == 2);
     CHECK(run({"--stuck-after", "soon"}, &seven).code == 2);
-    CHECK(has(run({"--trusted-proxies", "::1, proxy"}, &seven).err,
-              "--trusted-proxies: 'proxy' is not an IP address"));
+    CHECK(mentions(run({"--trusted-proxies", "::1, proxy"}, &seven).err,
+                   "--trusted-proxies: 'proxy' is not an IP address"));
 }
 
 TEST_CASE("a store that cannot be used ends the program with 2 before main", "[program][store]")
@@ -130,7 +130,8 @@ TEST_CASE("a store that cannot be used ends the program with 2 before main", "[p
     TemporaryFolder const folder;
     Finished const absent = run({"--store", folder.file("absent/store.db")}, &seven);
     CHECK(absent.code == 2);
-    CHECK(has(absent.err, "program: cannot use store '" + folder.file("absent/store.db") + "'"));
+    CHECK(
+        mentions(absent.err, "program: cannot use store '" + folder.file("absent/store.db") + "'"));
 }
 
 TEST_CASE("state outlives the program where --store says", "[program][store]")
