@@ -14,7 +14,9 @@ bool are_safe(HashMap<String, String> const& headers)
 {
     for (auto const& [name, value] : headers) {
         if (name.is_empty() || !is_one_line(value) ||
-            std::ranges::any_of(name.view(), [](char one) { return one <= ' ' || one == ':'; })) {
+            std::ranges::any_of(name.view(), [](unsigned char one) {
+                return one <= ' ' || one > '~' || one == ':';
+            })) {
             return false;
         }
     }

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "http/message_reader.hpp"
+#include "http/message_writer.hpp"
 
 namespace {
 
@@ -61,4 +62,10 @@ TEST_CASE("a target that is neither a path nor an HTTP URL is refused", "[http]"
     }
     CHECK(read_head("OPTIONS * HTTP/1.1", host) == "a|*|");
     CHECK(read_head("CONNECT a:80 HTTP/1.1", host) == "a|a:80|");
+}
+
+TEST_CASE("only header names of visible ASCII are sent, whatever the sign of char", "[http]")
+{
+    CHECK(janus::detail::are_safe({{"X-Size", "groß"}}));
+    CHECK_FALSE(janus::detail::are_safe({{"X-Größe", "large"}}));
 }
