@@ -9,6 +9,7 @@
 #include <type_traits>
 #include <utility>
 
+#include <janus/detail/memory/memory_pool.hpp>
 #include <janus/detail/wire/wire_type.hpp>
 #include <janus/input_archive.hpp>
 #include <janus/output_archive.hpp>
@@ -79,6 +80,10 @@ template <> void StateReader::read_body(std::string_view body, detail::ArchivedV
 template <class T> class Serialized {
     static_assert(std::is_default_constructible_v<T> && std::is_copy_constructible_v<T>,
                   "a @serializable type needs a public default constructor and a copy constructor");
+    // Generated code keeps these values in the frames of coroutines and in messages.
+    static_assert(alignof(T) <= detail::block_alignment,
+                  "a @serializable type cannot be aligned to more than 16 bytes; keep the "
+                  "over-aligned member behind a pointer");
 
 public:
     /// Holds `T()`.

@@ -47,6 +47,10 @@ struct TaskPromiseBase : Pooled {
 };
 
 template <class T> struct TaskPromise : TaskPromiseBase {
+    static_assert(
+        alignof(T) <= block_alignment,
+        "the result of a Task cannot be aligned to more than 16 bytes; return a pointer to it");
+
     Option<T> value;
 
     Task<T> get_return_object();

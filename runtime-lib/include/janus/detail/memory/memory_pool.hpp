@@ -5,6 +5,9 @@
 // still reads memory. Under sanitizers every block is operator new's, so that they see its life.
 
 #include <cstddef>
+#include <new>
+
+#include <janus/values/integer_types.hpp>
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 #define JANUS_SANITIZED 1
@@ -23,13 +26,20 @@ inline constexpr std::size_t block_class_size = 32;
 inline constexpr std::size_t block_class_count = 32;
 inline constexpr std::size_t largest_block = block_class_size * block_class_count;
 
+/// The alignment of every block, and therefore the largest that a local variable of a coroutine or
+/// a message may need. Compilers do not tell an allocator how a frame must be aligned.
+inline constexpr std::size_t block_alignment = 16;
+// Large blocks come from operator new. Of the types of Janus, i128 needs the most.
+static_assert(__STDCPP_DEFAULT_NEW_ALIGNMENT__ >= block_alignment);
+static_assert(block_class_size % block_alignment == 0 && alignof(i128) <= block_alignment);
+
 // A block of `(index + 1) * block_class_size` bytes.
 void* allocate_small(std::size_t index);
 void free_small(void* block, std::size_t index) noexcept;
 void* allocate_large(std::size_t size);
 void free_large(void* block) noexcept;
 
-// Aligned to 16 bytes. Throws std::bad_alloc. The class is chosen here, where the size is known.
+// Throws std::bad_alloc. The class is chosen here, where the size is known.
 inline void* allocate_block(std::size_t size)
 {
     if (JANUS_SANITIZED || size > largest_block || size == 0) {
@@ -51,6 +61,16 @@ inline void free_block(void* block, std::size_t size) noexcept
 struct Pooled {
     static void* operator new(std::size_t size) { return allocate_block(size); }
     static void operator delete(void* block, std::size_t size) noexcept { free_block(block, size); }
+
+    // Objects that need more than `block_alignment` bypass the pool.
+    static void* operator new(std::size_t size, std::align_val_t alignment)
+    {
+        return ::operator new(size, alignment);
+    }
+    static void operator delete(void* block, std::size_t, std::align_val_t alignment) noexcept
+    {
+        ::operator delete(block, alignment);
+    }
 };
 
 } // namespace janus::detail

@@ -138,7 +138,8 @@ concept PayloadFor = std::is_same_v<std::remove_cvref_t<P>, M> ||
 
 template <class M, class P> Envelope* make_envelope(P&& content)
 {
-    static_assert(alignof(M) <= 16);
+    static_assert(alignof(M) <= block_alignment,
+                  "a message cannot be aligned to more than 16 bytes; send a pointer to it");
     constexpr std::size_t size = payload_offset<M> + sizeof(M);
     void* block = allocate_block(size);
     auto* envelope = ::new (block) Envelope(payload_operations<M>);
