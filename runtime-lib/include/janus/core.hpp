@@ -20,6 +20,7 @@
 #include <janus/detail/message/message.hpp>
 #include <janus/detail/message/pledge.hpp>
 #include <janus/detail/message/sending.hpp>
+#include <janus/detail/platform/c_symbol.hpp>
 #include <janus/detail/task/spawn_blocking.hpp>
 #include <janus/log.hpp>
 #include <janus/mailbox.hpp>

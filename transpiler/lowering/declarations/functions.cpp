@@ -133,7 +133,7 @@ std::vector<cpp::Function> lower_c_function(ModuleContext& module, Function cons
     if (function.result->kind == TypeKind::never)
         for (cpp::Function* const made : {&symbol, &wrapper})
             made->result.insert(0, "[[noreturn]] ");
-    symbol.suffix = " __asm__(" + quoted(function.cpp_name) + ")";
+    symbol.suffix = " JANUS_C_SYMBOL(" + quoted(function.cpp_name) + ")";
     LocalNames names = names_around(module);
     names.open();
     std::vector<cpp::Expr> arguments;
