@@ -12,6 +12,16 @@ function(janus_folder_headers result folder)
   set(${result} "${headers}" PARENT_SCOPE)
 endfunction()
 
+# Removes from a list of sources the implementation of the platform layer that is not wanted.
+function(janus_choose_platform list)
+  set(unwanted linux)
+  if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND NOT JANUS_POSIX_FALLBACK)
+    set(unwanted posix)
+  endif()
+  list(FILTER ${list} EXCLUDE REGEX "/platform/${unwanted}/[^/]*$")
+  set(${list} "${${list}}" PARENT_SCOPE)
+endfunction()
+
 # What all of our own targets share.
 function(janus_own_target target)
   target_compile_features(${target} PUBLIC cxx_std_20)

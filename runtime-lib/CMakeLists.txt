@@ -1,6 +1,7 @@
 # janus::runtime: what generated programs are made of.
 
 janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}/src")
+janus_choose_platform(sources)
 janus_folder_headers(headers "${CMAKE_CURRENT_SOURCE_DIR}/include")
 
 if(NOT sources)

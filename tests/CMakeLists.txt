@@ -36,6 +36,7 @@ target_link_libraries(janus_test_main PUBLIC Catch2::Catch2)
 # tests/<folder>, most of which read the header; each test case is a CTest test of its own.
 function(janus_add_test_folder folder header)
   janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}/${folder}")
+  janus_choose_platform(sources)
   if(NOT folder IN_LIST folders OR NOT sources)
     return()
   endif()
@@ -45,10 +46,14 @@ function(janus_add_test_folder folder header)
   janus_compile_together(${folder}_tests ${sources})
   target_compile_definitions(${folder}_tests PRIVATE JANUS_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   target_link_libraries(${folder}_tests PRIVATE janus_test_main ${ARGN})
+  set(timeout 120)
+  if(CMAKE_CROSSCOMPILING_EMULATOR)
+    set(timeout 1800)
+  endif()
   catch_discover_tests(${folder}_tests
     TEST_PREFIX "${JANUS_TEST_PREFIX}${folder}/"
     EXTRA_ARGS --warn NoTests
-    PROPERTIES LABELS ${folder} TIMEOUT 120 SKIP_REGULAR_EXPRESSION "skipped:")
+    PROPERTIES LABELS ${folder} TIMEOUT ${timeout} SKIP_REGULAR_EXPRESSION "skipped:")
 endfunction()
 
 if(TARGET janus_compiler)

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "actor/pledge.hpp"
+#include "platform/platform.hpp"
 
 extern char** environ;
 
@@ -24,7 +25,7 @@ struct Pipe {
 
     Pipe()
     {
-        if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
+        if (!detail::platform::open_pipe(ends)) {
             ends = {-1, -1};
         }
     }

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "memory/memory_region.hpp"
-#include "memory/prefetch.hpp"
+#include "platform/prefetch.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <new>
 
-#include <sys/mman.h>
+#include "platform/platform.hpp"
 
 namespace janus::detail {
 
@@ -35,8 +35,7 @@ void MemoryRegion::fetch(std::size_t size)
     void* const piece = ::operator new(length, alignment);
     pieces_.push_back(piece);
     if (!small) {
-        // Advice: where it is not taken, the memory is as good as any.
-        madvise(piece, length, MADV_HUGEPAGE);
+        platform::prefer_huge_pages(piece, length);
     }
     fetched_ += length;
     unused_ = static_cast<char*>(piece);

@@ -4,8 +4,7 @@
 #include <new>
 #include <vector>
 
-#include <sys/mman.h>
-#include <unistd.h>
+#include "platform/platform.hpp"
 
 namespace janus::detail {
 
@@ -13,19 +12,13 @@ namespace {
 
 constexpr std::size_t much = std::size_t{1} << 20;
 
-void prefault(void* first, std::size_t size)
-{
-    std::align(static_cast<std::size_t>(::getpagesize()), 1, first, size);
-    ::madvise(first, size, MADV_POPULATE_WRITE);
-}
-
 } // namespace
 
 void reserve_prefaulted(std::string& bytes, std::size_t size)
 {
     if (size > bytes.capacity() && size > much) {
         bytes.reserve(size);
-        prefault(bytes.data(), size);
+        platform::prefault(bytes.data(), size);
     }
 }
 
@@ -42,7 +35,7 @@ PrefaultedHeap::PrefaultedHeap(std::size_t size)
         if (one == nullptr) {
             return;
         }
-        prefault(one.get(), block);
+        platform::prefault(one.get(), block);
     }
     fence_ = std::move(blocks.back());
 }

@@ -10,17 +10,8 @@
 #include <janus/detail/message/answer_slot.hpp>
 
 #include "message/runtime.hpp"
+#include "platform/gdb_scripts.hpp"
 #include "seams/lock.hpp"
-
-// See "The .debug_gdb_scripts section" in gdb's manual: 4 says that Python follows, behind a line
-// with its name.
-asm(".pushsection \".debug_gdb_scripts\", \"MS\", %progbits, 1\n"
-    ".byte 4\n"
-    ".ascii \"gdb.inlined-janus\\n\"\n"
-    ".incbin \"" JANUS_GDB_FOLDER "/printers.py\"\n"
-    ".incbin \"" JANUS_GDB_FOLDER "/actors.py\"\n"
-    ".byte 0\n"
-    ".popsection");
 
 namespace janus::detail {
 

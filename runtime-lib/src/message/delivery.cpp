@@ -8,7 +8,6 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/mailbox.hpp>
 
-#include "memory/prefetch.hpp"
 #include "message/backpressure.hpp"
 #include "message/call_chain.hpp"
 #include "message/dead_letter.hpp"
@@ -18,6 +17,7 @@
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "message/surplus.hpp"
+#include "platform/prefetch.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {

@@ -8,7 +8,6 @@
 #include <janus/detail/message/envelope.hpp>
 #include <janus/mailbox.hpp>
 
-#include "memory/prefetch.hpp"
 #include "message/actor_life.hpp"
 #include "message/backpressure.hpp"
 #include "message/dead_letter.hpp"
@@ -19,6 +18,7 @@
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
 #include "message/surplus.hpp"
+#include "platform/prefetch.hpp"
 #include "scheduler/this_thread.hpp"
 #include "scheduler/worker.hpp"
 

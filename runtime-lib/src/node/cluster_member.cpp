@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "peer/peer.hpp"
+#include "platform/platform.hpp"
 #include "seams/machine.hpp"
 #include "transport/tcp_net.hpp"
 #include "transport/tls_net.hpp"
@@ -14,9 +15,10 @@ namespace {
 // Only where the machine can tell for sure; all else is believed.
 std::set<std::string> verified_offers(List<String> const& said)
 {
-    std::set<std::string> offers = found_capabilities();
+    auto const found = platform::found_capabilities();
+    std::set<std::string> offers = found.value_or(std::set<std::string>{});
     for (String const& offer : said) {
-        if (offers.insert(offer.to_std()).second && (offer == "ssd" || offer == "gpu")) {
+        if (offers.insert(offer.to_std()).second && found && (offer == "ssd" || offer == "gpu")) {
             throw ClusterError("this machine has no " + offer.to_std() +
                                "\nLeave it out of --offers.");
         }
@@ -64,7 +66,7 @@ Member ClusterMember::describe_self()
                 "Give --tls FOLDER (see `janusc cert`), --listen 127.0.0.1:0 for one "
                 "machine, or --insecure.");
         }
-        std::string const network = network_identity();
+        std::string const network = platform::network_identity();
         self.socket = String(network.empty() ? "" : network + ' ' + bound);
         self.address = String(given.advertise.empty() ? reachable_address(bound) : given.advertise);
         offers = verified_offers(given.offers);
@@ -107,7 +109,7 @@ void ClusterMember::wait_until_joined()
             throw ClusterError("cannot join the cluster '" + peers_.cluster() + "': " + refusal_);
         }
     }
-    notify_service_manager("READY=1");
+    platform::notify_service_manager("READY=1");
 }
 
 void ClusterMember::cannot_join(std::string const& why)
@@ -127,7 +129,7 @@ void ClusterMember::request_end()
 
 void ClusterMember::begin_draining()
 {
-    notify_service_manager("STOPPING=1");
+    platform::notify_service_manager("STOPPING=1");
     is_ending_ = true;
     placement_.is_draining = true;
     net_.after(0, [this] {

@@ -32,6 +32,10 @@ struct Watch {
 void Scheduler::run_worker(Worker& worker)
 {
     StackGuard const guard;
+    {
+        LockGuard const taking(worker.taking);
+        worker.thread = ::pthread_self();
+    }
     this_thread().worker = &worker;
     run_turns(worker);
     this_thread().worker = nullptr;

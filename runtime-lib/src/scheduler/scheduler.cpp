@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "platform/platform.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
@@ -16,7 +17,7 @@ Scheduler::~Scheduler() = default;
 
 void Scheduler::start_threads(Settings const& settings)
 {
-    unsigned const count = settings.workers == 0 ? processor_count() : settings.workers;
+    unsigned const count = settings.workers == 0 ? platform::processor_count() : settings.workers;
     workers_.reserve(count);
     for (unsigned i = 0; i < count; ++i) {
         workers_.add(*this);

@@ -5,10 +5,11 @@
 #include <string_view>
 
 #include <csignal>
-#include <pthread.h>
 #include <unistd.h>
 
 #include <janus/detail/memory/memory_pool.hpp>
+
+#include "platform/platform.hpp"
 
 namespace janus::detail {
 
@@ -16,40 +17,19 @@ namespace {
 
 constexpr std::size_t handler_stack_size = 32'768;
 
-// Where a stack that has grown too far is touched.
-struct GuardedRange {
-    std::uintptr_t begin;
-    std::uintptr_t end;
-};
-
-thread_local constinit GuardedRange guarded{0, 0};
+thread_local constinit platform::AddressRange guarded;
 std::atomic<DescribeThread> actor_describer{nullptr};
 std::atomic<DescribeThread> message_describer{nullptr};
-struct sigaction previous_action;
-
-GuardedRange range_of_this_thread()
-{
-    pthread_attr_t attributes;
-    if (::pthread_getattr_np(::pthread_self(), &attributes) != 0) {
-        return {0, 0};
-    }
-    void* lowest = nullptr;
-    std::size_t size = 0;
-    std::size_t guard = 0;
-    ::pthread_attr_getstack(&attributes, &lowest, &size);
-    ::pthread_attr_getguardsize(&attributes, &guard);
-    ::pthread_attr_destroy(&attributes);
-    // Whether the guard pages count as a part of the stack differs between versions of the library.
-    auto const edge = reinterpret_cast<std::uintptr_t>(lowest);
-    return {edge - guard, edge + guard};
-}
+// Touching the guard of a stack raises SIGSEGV on Linux, and SIGBUS on macOS.
+struct sigaction previous_segv_action;
+struct sigaction previous_bus_action;
 
 void write_error(std::string_view text) noexcept
 {
     [[maybe_unused]] auto const written = ::write(STDERR_FILENO, text.data(), text.size());
 }
 
-extern "C" void janus_on_fault(int, siginfo_t* info, void*)
+extern "C" void janus_on_fault(int signal, siginfo_t* info, void*)
 {
     auto const address = reinterpret_cast<std::uintptr_t>(info->si_addr);
     if (address >= guarded.begin && address < guarded.end) {
@@ -64,7 +44,7 @@ extern "C" void janus_on_fault(int, siginfo_t* info, void*)
         write_error(" (a recursion that does not end, or goes too deep)\n");
     }
     // The same instruction faults again, and now as if nobody had listened.
-    ::sigaction(SIGSEGV, &previous_action, nullptr);
+    ::sigaction(signal, signal == SIGBUS ? &previous_bus_action : &previous_segv_action, nullptr);
 }
 
 } // namespace
@@ -79,14 +59,14 @@ StackGuard::StackGuard()
     stack.ss_sp = handler_stack_.get();
     stack.ss_size = handler_stack_size;
     if (::sigaltstack(&stack, nullptr) == 0) {
-        guarded = range_of_this_thread();
+        guarded = platform::stack_overflow_range();
     }
 }
 
 StackGuard::~StackGuard()
 {
     if (handler_stack_ != nullptr) {
-        guarded = {0, 0};
+        guarded = {};
         stack_t off{};
         off.ss_flags = SS_DISABLE;
         ::sigaltstack(&off, nullptr);
@@ -102,7 +82,8 @@ void report_exhausted_stacks(DescribeThread actor, DescribeThread message)
     struct sigaction action = {};
     action.sa_sigaction = &janus_on_fault;
     action.sa_flags = SA_SIGINFO | SA_ONSTACK;
-    ::sigaction(SIGSEGV, &action, &previous_action);
+    ::sigaction(SIGSEGV, &action, &previous_segv_action);
+    ::sigaction(SIGBUS, &action, &previous_bus_action);
 }
 
 } // namespace janus::detail

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/platform.hpp"
 #include "scheduler/scheduler.hpp"
-#include "seams/threads.hpp"
 
 namespace janus::detail {
 
@@ -177,7 +177,7 @@ bool Worker::take_over() noexcept
 {
     LockGuard guard(taking);
     taken.store(true, std::memory_order_relaxed);
-    if (!barrier_in_all_threads() || inside.load(std::memory_order_acquire)) {
+    if (!platform::barrier_with(thread) || inside.load(std::memory_order_acquire)) {
         taken.store(false, std::memory_order_relaxed);
         return false;
     }

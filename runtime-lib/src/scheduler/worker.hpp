@@ -10,6 +10,8 @@
 #include <cstddef>
 #include <cstdint>
 
+#include <pthread.h>
+
 #include <janus/detail/scheduler/runnable.hpp>
 
 #include "scheduler/steal_trial.hpp"
@@ -56,6 +58,7 @@ struct alignas(128) Worker {
     std::uint64_t dice = 0; // for fair choices in its turns
     TimerWheel timers;
     TimeSlice slice;
+    pthread_t thread{}; // the owner; guarded by `taking`
     alignas(128) std::atomic<std::uint32_t> head{0};
     alignas(128) std::atomic<std::uint32_t> tail{0};
     std::array<std::atomic<Runnable*>, ring_size> ring{};

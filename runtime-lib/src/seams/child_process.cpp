@@ -9,10 +9,10 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <spawn.h>
-#include <sys/eventfd.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#include "platform/platform.hpp"
 
 extern char** environ;
 
@@ -40,7 +40,7 @@ struct Fds {
 
     Fds()
     {
-        if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
+        if (!platform::open_pipe(ends)) {
             fail(errno, "pipe");
         }
     }
@@ -77,9 +77,9 @@ int spawn(std::string const& program, std::vector<std::string> const& arguments,
     // Its own group: a ^C at the terminal is for us, and we stop it in its turn.
     ::posix_spawnattr_setpgroup(&attributes, 0);
     sigset_t plain;
-    ::sigfillset(&plain);
-    ::sigdelset(&plain, SIGKILL);
-    ::sigdelset(&plain, SIGSTOP);
+    sigfillset(&plain);
+    sigdelset(&plain, SIGKILL);
+    sigdelset(&plain, SIGSTOP);
     ::posix_spawnattr_setsigdefault(&attributes, &plain);
     ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF);
     pid_t pid = -1;
@@ -102,10 +102,13 @@ ChildProcess::ChildProcess(std::string const& program, std::vector<std::string> 
     Fds input;
     Fds output;
     Fds errors;
+    Fds wakes;
     pid_ = spawn(program, arguments, input, output, errors);
-    process_fd_ = static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0));
-    wake_fd_ = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    process_fd_ = platform::open_process(pid_);
+    woken_fd_ = wakes.release(0);
+    wake_fd_ = wakes.release(1);
     input_fd_ = input.release(1);
+    platform::confine_sigpipe(input_fd_);
     output_.fd = output.release(0);
     errors_.fd = errors.release(0);
     thread_ = std::thread([this] { run(); });
@@ -127,11 +130,12 @@ ChildProcess::~ChildProcess()
     close_fd(errors_.fd);
     close_fd(process_fd_);
     close_fd(wake_fd_);
+    close_fd(woken_fd_);
 }
 
 void ChildProcess::wake() noexcept
 {
-    std::uint64_t const one = 1;
+    char const one = 1;
     [[maybe_unused]] auto const written = ::write(wake_fd_, &one, sizeof one);
 }
 
@@ -235,7 +239,7 @@ bool ChildProcess::is_over() const noexcept
 void ChildProcess::run()
 {
     sigset_t every;
-    ::sigfillset(&every);
+    sigfillset(&every);
     ::pthread_sigmask(SIG_BLOCK, &every, nullptr);
     bool over = false;
     for (;;) {
@@ -247,7 +251,7 @@ void ChildProcess::run()
         }
         bool const kept = !output_.kept.empty() || !errors_.kept.empty();
         std::array<pollfd, 5> fds{{
-            {wake_fd_, POLLIN, 0},
+            {woken_fd_, POLLIN, 0},
             {over ? -1 : process_fd_, POLLIN, 0},
             {output_.kept.empty() ? output_.fd : -1, POLLIN, 0},
             {errors_.kept.empty() ? errors_.fd : -1, POLLIN, 0},
@@ -255,8 +259,8 @@ void ChildProcess::run()
         }};
         bool const asks_again = over || kept || process_fd_ < 0;
         ::poll(fds.data(), fds.size(), asks_again ? retry_milliseconds : -1);
-        std::uint64_t wakes = 0;
-        [[maybe_unused]] auto const seen = ::read(wake_fd_, &wakes, sizeof wakes);
+        std::array<char, 256> wakes; // one byte for each call of `wake`
+        [[maybe_unused]] auto const seen = ::read(woken_fd_, wakes.data(), wakes.size());
         over = over || (fds[1].revents & POLLIN) != 0 || (process_fd_ < 0 && is_over());
         write_some();
         bool abandoned = false;

@@ -50,7 +50,8 @@ private:
     Listener listener_;
     int pid_ = -1;
     int process_fd_ = -1;
-    int wake_fd_ = -1;
+    int wake_fd_ = -1;  // the writing end of the pipe that wakes the thread
+    int woken_fd_ = -1; // the reading end of that pipe
     Pipe output_;
     Pipe errors_;
 

@@ -11,6 +11,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "platform/platform.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -109,8 +111,9 @@ public:
         if (::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) {
             return 0;
         }
-        return static_cast<std::uint64_t>(status.st_mtim.tv_sec) << 30 |
-               static_cast<std::uint64_t>(status.st_mtim.tv_nsec) | 1;
+        timespec const modified = platform::modification_time(status);
+        return static_cast<std::uint64_t>(modified.tv_sec) << 30 |
+               static_cast<std::uint64_t>(modified.tv_nsec) | 1;
     }
 
     Result<void, IoError> write(std::string const& path, std::string_view content,

@@ -1,30 +1,35 @@
 #include "seams/interrupts.hpp"
 
+#include <array>
 #include <atomic>
 #include <cerrno>
 #include <csignal>
+#include <string_view>
+#include <system_error>
 #include <utility>
 
-#include <sys/eventfd.h>
+#include <fcntl.h>
 #include <unistd.h>
+
+#include "platform/platform.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-// A signal handler can reach nothing else.
+// The writing end of the pipe to the thread. It is global so that the signal handler can reach it.
 std::atomic<int> event_fd{-1};
 
-// Counters in the parts of one number: what is read is the sum of what was told.
-constexpr std::uint64_t to_end = 1;
-constexpr std::uint64_t to_show = std::uint64_t{1} << 16;
-constexpr std::uint64_t finished = std::uint64_t{1} << 32;
+// Each event is one byte in the pipe.
+constexpr char to_end = 'e';
+constexpr char to_show = 's';
+constexpr char finished = 'f';
 
-void tell(std::uint64_t what) noexcept
+void tell(char event) noexcept
 {
     int const fd = event_fd.load(std::memory_order_relaxed);
     if (fd >= 0) {
-        [[maybe_unused]] auto const written = ::write(fd, &what, sizeof what);
+        [[maybe_unused]] auto const written = ::write(fd, &event, sizeof event);
     }
 }
 
@@ -50,21 +55,16 @@ void listen_to(int signal, int flags)
 Interrupts::Interrupts(std::function<void()> told_to_end, std::function<void()> told_to_show)
     : told_to_end_(std::move(told_to_end)), told_to_show_(std::move(told_to_show))
 {
-    int const fd = ::eventfd(0, EFD_CLOEXEC);
-    event_fd.store(fd, std::memory_order_relaxed);
-    thread_ = std::thread([this, fd] {
-        std::uint64_t what = 0;
-        while (::read(fd, &what, sizeof what) == sizeof what || errno == EINTR) {
-            if (what >= finished) {
-                return;
-            }
-            if (what >= to_show) {
-                told_to_show_();
-            }
-            if (what % to_show >= to_end) {
-                told_to_end_();
-            }
+    std::array<int, 2> ends{};
+    if (!platform::open_pipe(ends)) {
+        throw std::system_error(errno, std::generic_category(), "cannot listen for signals");
+    }
+    ::fcntl(ends[1], F_SETFL, O_NONBLOCK); // a signal handler must never wait
+    event_fd.store(ends[1], std::memory_order_relaxed);
+    thread_ = std::thread([this, fd = ends[0]] {
+        while (handle_events(fd)) {
         }
+        ::close(fd);
     });
     // Once; the next one has its default effect.
     constexpr int once = static_cast<int>(SA_RESETHAND);
@@ -78,9 +78,31 @@ Interrupts::~Interrupts()
     ::signal(SIGINT, SIG_DFL);
     ::signal(SIGTERM, SIG_DFL);
     ::signal(SIGUSR1, SIG_DFL);
+    ::fcntl(event_fd.load(std::memory_order_relaxed), F_SETFL, 0); // this event must not be lost
     tell(finished);
     thread_.join();
     ::close(event_fd.exchange(-1, std::memory_order_relaxed));
+}
+
+// Signals of one kind that have piled up count as one.
+bool Interrupts::handle_events(int fd)
+{
+    std::array<char, 4'096> buffer;
+    ssize_t const count = ::read(fd, buffer.data(), buffer.size());
+    if (count <= 0) {
+        return count < 0 && errno == EINTR;
+    }
+    std::string_view const events(buffer.data(), static_cast<std::size_t>(count));
+    if (events.find(finished) != events.npos) {
+        return false;
+    }
+    if (events.find(to_show) != events.npos) {
+        told_to_show_();
+    }
+    if (events.find(to_end) != events.npos) {
+        told_to_end_();
+    }
+    return true;
 }
 
 void survive_file_size_limit() noexcept

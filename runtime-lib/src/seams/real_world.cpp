@@ -2,10 +2,11 @@
 
 #include <chrono>
 #include <ctime>
-#include <thread>
 
-#include <sched.h>
 #include <sys/random.h>
+#include <unistd.h>
+
+#include "platform/platform.hpp"
 
 namespace janus::detail {
 
@@ -22,16 +23,16 @@ std::int64_t read_clock(clockid_t which) noexcept
 
 std::int64_t RealClock::boot_nanoseconds() noexcept
 {
-    return read_clock(CLOCK_BOOTTIME);
+    return read_clock(platform::boot_clock);
 }
 
 std::int64_t RealClock::coarse_nanoseconds() noexcept
 {
     constexpr std::int64_t interval = 100'000'000;
-    std::int64_t const coarse = read_clock(CLOCK_MONOTONIC_COARSE);
+    std::int64_t const coarse = read_clock(platform::coarse_clock);
     if (coarse - measured_.load(std::memory_order_acquire) > interval) [[unlikely]] {
-        ahead_.store(read_clock(CLOCK_BOOTTIME) - read_clock(CLOCK_MONOTONIC),
-                     std::memory_order_relaxed);
+        std::int64_t const boot = boot_nanoseconds();
+        ahead_.store(boot - read_clock(CLOCK_MONOTONIC), std::memory_order_relaxed);
         measured_.store(coarse, std::memory_order_release);
     }
     return coarse + ahead_.load(std::memory_order_relaxed);
@@ -45,7 +46,7 @@ std::int64_t RealClock::wall_nanoseconds() noexcept
 RealRandom::RealRandom()
 {
     std::uint64_t seed = 0;
-    if (::getrandom(&seed, sizeof seed, 0) != static_cast<ssize_t>(sizeof seed)) {
+    if (::getentropy(&seed, sizeof seed) != 0) {
         seed = static_cast<std::uint64_t>(read_clock(CLOCK_REALTIME));
     }
     state_.store(seed, std::memory_order_relaxed);
@@ -59,15 +60,6 @@ std::uint64_t RealRandom::next() noexcept
     mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9U;
     mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EBU;
     return mixed ^ (mixed >> 31);
-}
-
-unsigned processor_count() noexcept
-{
-    if (cpu_set_t allowed; ::sched_getaffinity(0, sizeof allowed, &allowed) == 0) {
-        return static_cast<unsigned>(CPU_COUNT(&allowed));
-    }
-    unsigned const count = std::thread::hardware_concurrency();
-    return count == 0 ? 1 : count;
 }
 
 } // namespace janus::detail

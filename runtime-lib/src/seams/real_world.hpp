@@ -32,7 +32,4 @@ private:
     std::atomic<std::uint64_t> state_;
 };
 
-// How many threads this process may run at once; at least 1.
-unsigned processor_count() noexcept;
-
 } // namespace janus::detail

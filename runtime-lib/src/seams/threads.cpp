@@ -5,27 +5,15 @@
 #include <ctime>
 #include <utility>
 
-#include <linux/futex.h>
-#include <linux/membarrier.h>
 #include <sched.h>
-#include <sys/syscall.h>
-#include <unistd.h>
+
+#include "platform/platform.hpp"
 
 namespace janus::detail {
 
 namespace {
 
 constexpr std::int64_t never = INT64_MAX;
-
-void futex_wait(std::atomic<std::uint32_t>& word, std::uint32_t seen, timespec const* limit)
-{
-    ::syscall(SYS_futex, &word, FUTEX_WAIT_PRIVATE, seen, limit, nullptr, 0);
-}
-
-void futex_wake(std::atomic<std::uint32_t>& word, int count)
-{
-    ::syscall(SYS_futex, &word, FUTEX_WAKE_PRIVATE, count, nullptr, nullptr, 0);
-}
 
 constinit thread_local WakeBatch* wake_batch = nullptr;
 
@@ -51,13 +39,13 @@ void WakeBatch::add(std::atomic<std::uint32_t>& word) noexcept
 void WakeBatch::flush() noexcept
 {
     if (count_ != 0) {
-        futex_wake(*word_, std::exchange(count_, 0));
+        platform::wake(*word_, std::exchange(count_, 0));
     }
 }
 
 void EventCount::sleep(std::uint32_t seen) noexcept
 {
-    futex_wait(epoch_, seen, nullptr);
+    platform::wait(epoch_, seen, nullptr);
 }
 
 void EventCount::sleep_for(std::uint32_t seen, std::int64_t microseconds) noexcept
@@ -65,33 +53,24 @@ void EventCount::sleep_for(std::uint32_t seen, std::int64_t microseconds) noexce
     timespec limit{};
     limit.tv_sec = microseconds / 1'000'000;
     limit.tv_nsec = microseconds % 1'000'000 * 1'000;
-    futex_wait(epoch_, seen, &limit);
+    platform::wait(epoch_, seen, &limit);
 }
 
 void EventCount::wake_one() noexcept
 {
     epoch_.fetch_add(1, std::memory_order_seq_cst);
-    wake_batch != nullptr ? wake_batch->add(epoch_) : futex_wake(epoch_, 1);
+    wake_batch != nullptr ? wake_batch->add(epoch_) : platform::wake(epoch_, 1);
 }
 
 void EventCount::wake_all() noexcept
 {
     epoch_.fetch_add(1, std::memory_order_seq_cst);
-    futex_wake(epoch_, INT_MAX);
+    platform::wake(epoch_, INT_MAX);
 }
 
 void give_way_to_threads() noexcept
 {
     sched_yield();
-}
-
-// Before `main`: once there is a second thread, the kernel takes 10 to 20 ms for it.
-static bool const has_barrier =
-    ::syscall(SYS_membarrier, MEMBARRIER_CMD_REGISTER_PRIVATE_EXPEDITED, 0, 0) == 0;
-
-bool barrier_in_all_threads() noexcept
-{
-    return has_barrier && ::syscall(SYS_membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0, 0) == 0;
 }
 
 void WorkerThreads::start(void (*run)(void*), void* argument)

@@ -46,10 +46,6 @@ private:
     int count_ = 0;
 };
 
-// All other threads of the process see what this one wrote before, and this one sees what they
-// wrote. False where the system cannot do that.
-bool barrier_in_all_threads() noexcept;
-
 // Lets another thread of this processor go first, if there is one.
 void give_way_to_threads() noexcept;
 

@@ -12,10 +12,11 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <netinet/tcp.h>
-#include <sys/ioctl.h>
 
 #include <janus/seams.hpp>
 
+#include "platform/platform.hpp"
+#include "platform/socket_option.hpp"
 #include "seams/lock.hpp"
 #include "seams/work_thread.hpp"
 
@@ -26,6 +27,12 @@ namespace {
 namespace asio = boost::asio;
 using asio::ip::tcp;
 using boost::system::error_code;
+
+// An idle client whose machine has gone is noticed after a few minutes instead of two hours.
+constexpr Duration keepalive_idle = seconds(60);
+constexpr Duration keepalive_interval = seconds(10);
+// Without a limit, a path that has died holds unacknowledged bytes for a quarter of an hour.
+constexpr Duration retransmission_timeout = seconds(10);
 
 std::string text_of(tcp::endpoint const& at)
 {
@@ -42,13 +49,12 @@ public:
         : socket_(std::move(socket)), handle_(socket_.native_handle())
     {
         if (partners == Partners::nodes) {
-            lose_patience();
+            platform::limit_retransmission(handle_, retransmission_timeout);
         } else { // a client may read slowly, but its machine must be there
-            set(SOL_SOCKET, SO_KEEPALIVE, 1);
-            set(IPPROTO_TCP, TCP_KEEPIDLE, 60);
-            set(IPPROTO_TCP, TCP_KEEPINTVL, 10);
+            platform::enable_keepalive(handle_, keepalive_idle, keepalive_interval);
         }
         set(IPPROTO_TCP, TCP_NODELAY, 1);
+        platform::allow_nonblocking_calls(handle_);
         ::fcntl(handle_, F_SETFD, FD_CLOEXEC);
     }
 
@@ -86,7 +92,7 @@ public:
     void close()
     {
         is_closed_.store(true, std::memory_order_release);
-        lose_patience();
+        platform::limit_retransmission(handle_, retransmission_timeout);
         ::shutdown(handle_, SHUT_RD);
     }
 
@@ -105,12 +111,7 @@ public:
         return unsent_.size() - sent_;
     }
 
-    std::size_t unacknowledged() const
-    {
-        int bytes = 0;
-        ::ioctl(handle_, TIOCOUTQ, &bytes);
-        return static_cast<std::size_t>(bytes);
-    }
+    std::size_t unacknowledged() const { return platform::unacknowledged_bytes(handle_); }
 
     void finish()
     {
@@ -121,11 +122,10 @@ public:
         }
     }
 
-    // Connecting to nothing sends a reset at once, and leaves the handle to those who wait on it.
     void abort()
     {
-        sockaddr const nothing{AF_UNSPEC, {}};
-        static_cast<void>(::connect(handle_, &nothing, sizeof nothing));
+        platform::reset_connection(handle_);
+        on_its_thread(&TcpConnection::cancel_waits);
     }
 
     std::string other_address()
@@ -140,11 +140,15 @@ public:
 private:
     void set(int level, int option, int value)
     {
-        ::setsockopt(handle_, level, option, &value, sizeof value);
+        platform::set_option(handle_, level, option, value);
     }
 
-    // Else a path that has died holds unconfirmed bytes for a quarter of an hour.
-    void lose_patience() { set(IPPROTO_TCP, TCP_USER_TIMEOUT, 10'000); }
+    // The cancelled operations try to read or write once more, and so notice the reset.
+    void cancel_waits()
+    {
+        error_code ignored;
+        socket_.cancel(ignored);
+    }
 
     void on_its_thread(void (TcpConnection::*step)())
     {
@@ -293,12 +297,16 @@ public:
                                                     : throw ClusterError(text);
     }
 
-    // The port is free at once; the accept that waits fails, and drops the handle.
+    // The port is free at once; the network's thread then ends the pending accept.
     void stop_listening(std::string const& address) override
     {
         LockGuard const guard(lock_);
         if (auto const acceptor = acceptors_.extract(address)) {
-            ::shutdown(acceptor.mapped()->native_handle(), SHUT_RD);
+            platform::stop_listening(acceptor.mapped()->native_handle());
+            after(0, [stopped = acceptor.mapped()] {
+                error_code ignored;
+                stopped->close(ignored);
+            });
         }
     }
 
@@ -347,7 +355,7 @@ private:
     void accept(std::shared_ptr<tcp::acceptor> const& acceptor, Accepted const& accepted)
     {
         acceptor->async_accept([=, this](error_code error, tcp::socket socket) {
-            if (error == asio::error::invalid_argument) {
+            if (error == asio::error::invalid_argument || (error && !acceptor->is_open())) {
                 return; // it listens no more
             }
             // Without a free handle it fails even if nobody waits, and would again at once.

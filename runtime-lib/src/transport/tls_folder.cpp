@@ -12,6 +12,8 @@
 
 #include <janus/seams.hpp>
 
+#include "platform/platform.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -123,9 +125,10 @@ TlsFolder::Version TlsFolder::version() const
         if (::lstat(path.c_str(), &status) == 0 && S_ISLNK(status.st_mode)) {
             ::stat(path.c_str(), &status); // a broken link keeps the status of the link itself
         }
+        timespec const changed = platform::change_time(status);
         version.push_back({static_cast<std::int64_t>(status.st_dev),
-                           static_cast<std::int64_t>(status.st_ino), status.st_size,
-                           status.st_ctim.tv_sec, status.st_ctim.tv_nsec});
+                           static_cast<std::int64_t>(status.st_ino), status.st_size, changed.tv_sec,
+                           changed.tv_nsec});
     };
     for (IdentityFiles const& files : identity_files) {
         add(files.chain);

@@ -100,7 +100,8 @@ bool is_numeric(char32_t c)
 
 bool is_alphabetic(char32_t c)
 {
-    return is_ascii(c) ? is_ascii_alphabetic(c) : ::iswalpha_l(c, unicode_locale()) != 0;
+    return is_ascii(c) ? is_ascii_alphabetic(c)
+                       : ::iswalpha_l(static_cast<wint_t>(c), unicode_locale()) != 0;
 }
 
 bool is_alphanumeric(char32_t c)
@@ -110,22 +111,28 @@ bool is_alphanumeric(char32_t c)
 
 bool is_uppercase(char32_t c)
 {
-    return is_ascii(c) ? is_ascii_uppercase(c) : ::iswupper_l(c, unicode_locale()) != 0;
+    return is_ascii(c) ? is_ascii_uppercase(c)
+                       : ::iswupper_l(static_cast<wint_t>(c), unicode_locale()) != 0;
 }
 
 bool is_lowercase(char32_t c)
 {
-    return is_ascii(c) ? is_ascii_lowercase(c) : ::iswlower_l(c, unicode_locale()) != 0;
+    return is_ascii(c) ? is_ascii_lowercase(c)
+                       : ::iswlower_l(static_cast<wint_t>(c), unicode_locale()) != 0;
 }
 
 char32_t to_uppercase(char32_t c)
 {
-    return is_ascii(c) ? to_ascii_uppercase(c) : ::towupper_l(c, unicode_locale());
+    return is_ascii(c)
+               ? to_ascii_uppercase(c)
+               : static_cast<char32_t>(::towupper_l(static_cast<wint_t>(c), unicode_locale()));
 }
 
 char32_t to_lowercase(char32_t c)
 {
-    return is_ascii(c) ? to_ascii_lowercase(c) : ::towlower_l(c, unicode_locale());
+    return is_ascii(c)
+               ? to_ascii_lowercase(c)
+               : static_cast<char32_t>(::towlower_l(static_cast<wint_t>(c), unicode_locale()));
 }
 
 } // namespace janus::characters

@@ -9,10 +9,6 @@
 #include <string>
 #include <vector>
 
-#include <linux/membarrier.h>
-#include <sys/syscall.h>
-#include <unistd.h>
-
 #include <janus/actor.hpp>
 #include <janus/system.hpp>
 
@@ -186,13 +182,4 @@ TEST_CASE_METHOD(stuck::Fixture, "a spare worker stands in for one that is stuck
     // The spare worker may be quicker than the report of its start.
     pass(10'000, [&] { return told.wait_a_moment() && log.has("its worker has been replaced"); });
     open.set();
-}
-
-// Registering once there are threads took 10 to 20 ms, for which the worker was locked out.
-TEST_CASE("the barrier for taking a worker over needs no registering any more", "[scheduler]")
-{
-    long const offered = ::syscall(SYS_membarrier, MEMBARRIER_CMD_QUERY, 0, 0);
-    if (offered > 0 && (offered & MEMBARRIER_CMD_PRIVATE_EXPEDITED) != 0) {
-        REQUIRE(::syscall(SYS_membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0, 0) == 0);
-    }
 }

@@ -3,9 +3,12 @@
 // no other program should need installed or wait for at its start. Any thread.
 
 #include <dlfcn.h>
+#include <fmt/format.h>
 #include <libpq-fe.h>
 
 #include <janus/store.hpp>
+
+#include "platform/platform.hpp"
 
 namespace janus::detail {
 
@@ -21,8 +24,9 @@ class Libpq {
         void* const address = library_ != nullptr ? ::dlsym(library_, name) : nullptr;
         if (address == nullptr) {
             throw StoreError(
-                "cannot use PostgreSQL: libpq.so.5 is missing or older than version 14\n"
-                "Install it (Debian: apt-get install libpq5).");
+                fmt::format("cannot use PostgreSQL: {} is missing or older than version 14\n"
+                            "Install it (Debian: apt-get install libpq5).",
+                            platform::libpq_name));
         }
         return {address};
     }
@@ -36,7 +40,7 @@ class Libpq {
                              "Build the program without --static, and install libpq where it runs "
                              "(Debian: apt-get install libpq5).");
         }
-        return ::dlopen("libpq.so.5", RTLD_NOW);
+        return ::dlopen(platform::libpq_name, RTLD_NOW);
     }
 
     void* const library_ = load();

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include <sqlite3.h>
-#include <sys/vfs.h>
 #include <unistd.h>
 
 #include <janus/store.hpp>
 
+#include "platform/platform.hpp"
 #include "store/sqlite/store_fault.hpp"
 
 namespace janus::detail {
@@ -30,27 +30,6 @@ constexpr std::int64_t format_version = 2;
 {
     Explanation const explained = explain(error);
     refuse(path, explained.why, explained.remedy);
-}
-
-// File locks and shared memory do not work between machines.
-void refuse_network(std::string const& path, std::filesystem::path const& folder)
-{
-    struct statfs facts {};
-    if (::statfs(folder.c_str(), &facts) != 0) {
-        return;
-    }
-    switch (static_cast<unsigned long>(facts.f_type) & 0xFFFFFFFFul) {
-    case 0x6969:     // NFS
-    case 0x517B:     // SMB
-    case 0xFE534D42: // SMB2
-    case 0xFF534D42: // CIFS
-    case 0x73757245: // Coda
-    case 0x5346414F: // AFS
-        refuse(path, "it is on a network file system, where a store can lose writes",
-               "Choose a file on a local disk with --store PATH.");
-    default:
-        return;
-    }
 }
 
 std::string const& checked_path(std::string const& path)
@@ -77,7 +56,11 @@ std::string const& checked_path(std::string const& path)
         refuse(path, "its folder cannot be written to: " + std::string(std::strerror(errno)),
                "Check the permissions of the folder, or choose another file with --store PATH.");
     }
-    refuse_network(path, folder);
+    // File locks and shared memory do not work between machines.
+    if (platform::is_on_network_file_system(folder.c_str())) {
+        refuse(path, "it is on a network file system, where a store can lose writes",
+               "Choose a file on a local disk with --store PATH.");
+    }
     return path;
 }
 
@@ -114,6 +97,8 @@ void StoreFile::prepare(std::string const& path)
     }
     use_write_ahead_log();
     connection_.run("PRAGMA synchronous=FULL");
+    // On macOS, a plain fsync leaves the data in the cache of the disk. Other systems ignore this.
+    connection_.run("PRAGMA fullfsync=ON");
     connection_.run("BEGIN IMMEDIATE");
     try {
         if (connection_.number("PRAGMA user_version") == 0) {

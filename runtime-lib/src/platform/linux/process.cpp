@@ -1,0 +1,95 @@
+// Threads, clocks, memory and child processes on Linux.
+
+#include "platform/platform.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <thread>
+
+#include <fcntl.h>
+#include <linux/futex.h>
+#include <linux/membarrier.h>
+#include <sched.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+namespace janus::detail::platform {
+
+namespace {
+
+// Registering happens before `main`, because it takes 10 to 20 ms once there is a second thread.
+bool const has_membarrier =
+    ::syscall(SYS_membarrier, MEMBARRIER_CMD_REGISTER_PRIVATE_EXPEDITED, 0, 0) == 0;
+
+} // namespace
+
+void wait(std::atomic<std::uint32_t>& word, std::uint32_t seen, timespec const* limit) noexcept
+{
+    ::syscall(SYS_futex, &word, FUTEX_WAIT_PRIVATE, seen, limit, nullptr, 0);
+}
+
+void wake(std::atomic<std::uint32_t>& word, int count) noexcept
+{
+    ::syscall(SYS_futex, &word, FUTEX_WAKE_PRIVATE, count, nullptr, nullptr, 0);
+}
+
+bool barrier_with(pthread_t) noexcept
+{
+    return has_membarrier && ::syscall(SYS_membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0, 0) == 0;
+}
+
+unsigned processor_count() noexcept
+{
+    if (cpu_set_t allowed; ::sched_getaffinity(0, sizeof allowed, &allowed) == 0) {
+        return static_cast<unsigned>(CPU_COUNT(&allowed));
+    }
+    return std::max(std::thread::hardware_concurrency(), 1U);
+}
+
+AddressRange stack_overflow_range() noexcept
+{
+    pthread_attr_t attributes;
+    if (::pthread_getattr_np(::pthread_self(), &attributes) != 0) {
+        return {};
+    }
+    void* lowest = nullptr;
+    std::size_t size = 0;
+    std::size_t guard = 0;
+    ::pthread_attr_getstack(&attributes, &lowest, &size);
+    ::pthread_attr_getguardsize(&attributes, &guard);
+    ::pthread_attr_destroy(&attributes);
+    // On aarch64, glibc maps at least this much guard, but reports the size that was asked for.
+    guard = std::max(guard, std::size_t{64} << 10);
+    // Whether the guard pages count as a part of the stack differs between versions of the library.
+    auto const edge = reinterpret_cast<std::uintptr_t>(lowest);
+    return {edge - guard, edge + guard};
+}
+
+clockid_t const boot_clock = CLOCK_BOOTTIME;
+clockid_t const coarse_clock = CLOCK_MONOTONIC_COARSE;
+
+void prefer_huge_pages(void* first, std::size_t size) noexcept
+{
+    ::madvise(first, size, MADV_HUGEPAGE);
+}
+
+void prefault(void* first, std::size_t size) noexcept
+{
+    std::align(static_cast<std::size_t>(::getpagesize()), 1, first, size);
+    ::madvise(first, size, MADV_POPULATE_WRITE);
+}
+
+bool open_pipe(std::array<int, 2>& ends) noexcept
+{
+    return ::pipe2(ends.data(), O_CLOEXEC) == 0;
+}
+
+void confine_sigpipe(int) noexcept {} // Linux always sends the signal to the writing thread.
+
+int open_process(pid_t child) noexcept
+{
+    return static_cast<int>(::syscall(SYS_pidfd_open, child, 0));
+}
+
+} // namespace janus::detail::platform

@@ -1,0 +1,54 @@
+// Clocks, memory, child processes and the machine with POSIX alone, which offers little of them.
+
+#include "platform/platform.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+namespace janus::detail::platform {
+
+// On macOS this clock keeps running while the machine is suspended.
+clockid_t const boot_clock = CLOCK_MONOTONIC;
+clockid_t const coarse_clock = CLOCK_MONOTONIC;
+
+void prefer_huge_pages(void*, std::size_t) noexcept {}
+
+void prefault(void*, std::size_t) noexcept {}
+
+// A child that another thread starts between these calls inherits the ends.
+bool open_pipe(std::array<int, 2>& ends) noexcept
+{
+    if (::pipe(ends.data()) != 0) {
+        return false;
+    }
+    for (int const end : ends) {
+        ::fcntl(end, F_SETFD, FD_CLOEXEC);
+    }
+    return true;
+}
+
+void confine_sigpipe([[maybe_unused]] int pipe) noexcept
+{
+#if defined(F_SETNOSIGPIPE) // macOS sends the signal to any thread of the process.
+    ::fcntl(pipe, F_SETNOSIGPIPE, 1);
+#endif
+}
+
+int open_process(pid_t) noexcept
+{
+    return -1;
+}
+
+std::string network_identity()
+{
+    return "";
+}
+
+std::optional<std::set<std::string>> found_capabilities()
+{
+    return std::nullopt;
+}
+
+void notify_service_manager(std::string_view) {}
+
+} // namespace janus::detail::platform
