@@ -4,6 +4,7 @@
 #
 #   compiler   the C++ compiler
 #   quick      another one that fits its library, for unoptimised builds, if it is still there
+#   format     `mach-o` for the linker of macOS; without this entry, the format is ELF
 #   include    a folder of the runtime's headers: a change in it builds programs anew
 #   system     a further folder of headers
 #   flag       for compiling and linking
@@ -17,6 +18,9 @@ function(janus_write_toolchain path include archive)
   set(libraries ${ARGN})
   set(lines "compiler ${CMAKE_CXX_COMPILER}" "flag -std=c++20" "flag -pthread"
     "flag -ffp-contract=off")
+  if(APPLE)
+    list(APPEND lines "format mach-o")
+  endif()
   if(JANUS_SANITIZE)
     list(APPEND lines "flag -fsanitize=${JANUS_SANITIZE}" "flag -fno-omit-frame-pointer")
     if(JANUS_SANITIZE MATCHES "undefined")

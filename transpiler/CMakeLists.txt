@@ -1,6 +1,7 @@
 # janus_compiler: the transpiler as a library without I/O. janusc: its command line.
 
 janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}")
+janus_choose_platform(sources)
 set(main_source "${CMAKE_CURRENT_SOURCE_DIR}/driver/main.cpp")
 list(FIND sources "${main_source}" main_position)
 list(REMOVE_ITEM sources "${main_source}")
@@ -11,6 +12,7 @@ list(REMOVE_ITEM sources "${allocation_source}")
 if(NOT JANUS_SANITIZE)
   add_library(janus_allocation OBJECT "${allocation_source}")
   janus_own_target(janus_allocation)
+  target_link_libraries(janus_allocation PUBLIC janus_compiler) # for the platform layer
 endif()
 
 if(NOT sources)
@@ -63,6 +65,11 @@ endif()
 
 include(JanusHostTranspiler)
 if(TARGET janus::janusc)
+  # Nothing needs this target, but `./dev test macos` compiles it.
+  add_library(janusc_main OBJECT EXCLUDE_FROM_ALL "${main_source}")
+  janus_own_target(janusc_main)
+  target_link_libraries(janusc_main PRIVATE janus_compiler CLI11::CLI11)
+  janus_include_fmt(janusc_main)
   return()
 endif()
 add_executable(janusc "${main_source}")

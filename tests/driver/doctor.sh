@@ -29,6 +29,10 @@ mkdir janus
 echo '#include <boost/absent.hpp>' >janus/actor.hpp
 doctor 1 '^MISSING  *headers: .*boost/absent.hpp.*install Boost' '^optional .*--static' 'libz\.a'
 
+printf 'compiler g++\nformat mach-o\ninclude .\n' >toolchain.txt
+doctor 1 '^optional .*--static.*macOS has no static executables'
+! grep -q 'fast linker' output || fail "doctor recommends a linker of Linux for macOS"
+
 # The Debian package puts the runtime's headers into a folder that must not be named to g++.
 printf 'compiler g++\ninclude /usr/include\n' >toolchain.txt
 echo '#include <cstdlib>' >janus/actor.hpp

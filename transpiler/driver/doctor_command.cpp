@@ -2,6 +2,7 @@
 #include "driver/building/jobs.hpp"
 #include "driver/building/process.hpp"
 #include "driver/commands.hpp"
+#include "platform/platform.hpp"
 
 #include <dlfcn.h>
 #include <fmt/format.h>
@@ -88,7 +89,8 @@ void check_speed(Toolchain const& quick, BuildCache const& cache)
 {
     Checkup::recommend("clang for `janusc run`",
                        quick.is_clang ? "" : "builds are slower without it; install clang-19");
-    Checkup::recommend("fast linker", !quick.fast_link_flags.empty() ? "" : "install mold");
+    if (!platform::fast_linkers(quick.format).empty())
+        Checkup::recommend("fast linker", !quick.fast_link_flags.empty() ? "" : "install mold");
     std::error_code ignored;
     Checkup::recommend("precompiled runtime",
                        std::filesystem::exists(quick.precompiled(), ignored)
@@ -118,7 +120,7 @@ int doctor_command(CommandLine const& line)
         check_speed(*toolchain, cache_of(line));
     Checkup::recommend(
         "libpq for PostgreSQL stores",
-        ::dlopen("libpq.so.5", RTLD_LAZY) ? "" : "install it (Debian and Ubuntu: libpq5)");
+        ::dlopen(platform::libpq_name, RTLD_LAZY) ? "" : "install it (Debian and Ubuntu: libpq5)");
     Checkup::recommend("gdb for `--gdb`", find_programs("gdb").empty() ? "install gdb" : "");
     Checkup::recommend("CMake for mixed projects",
                        find_programs("cmake").empty() ? "install cmake" : "");

@@ -2,12 +2,13 @@
 #include "driver/building/process.hpp"
 #include "driver/commands.hpp"
 #include "driver/disk.hpp"
+#include "platform/platform.hpp"
 #include "semantics/program/schema.hpp"
 
 #include <cstdlib>
 #include <fstream>
 #include <iostream>
-#include <sys/mman.h>
+#include <unistd.h>
 
 namespace janus::driver {
 
@@ -61,10 +62,12 @@ int schema_command(CommandLine const& line)
         if (!file.ends_with(".jan"))
             continue;
         // A file that lasts as long as this process, whatever it becomes.
-        std::string const held = "/proc/self/fd/" + std::to_string(::memfd_create("schemas", 0));
-        if (std::ofstream out{held}; !write_schemas(line, {file}, out))
+        int const held = platform::open_anonymous_file();
+        std::string const path = platform::path_of_descriptor(held);
+        if (std::ofstream out{path}; !write_schemas(line, {file}, out))
             return 2;
-        file = held;
+        ::lseek(held, 0, SEEK_SET); // on macOS, all who open that path share one position
+        file = path;
     }
     return become_tool(line, files);
 }

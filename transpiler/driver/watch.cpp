@@ -1,13 +1,13 @@
 #include "driver/watch.hpp"
 
 #include "driver/commands.hpp"
+#include "platform/platform.hpp"
 
 #include <cerrno>
 #include <csignal>
 #include <cstring>
 #include <iostream>
 #include <poll.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -30,7 +30,7 @@ void end_on_signals()
     action.sa_flags = SA_SIGINFO | SA_RESTART;
     action.sa_sigaction = [](int signal, siginfo_t* info, void*) {
         told_to_end = 1;
-        terminal_told_program = signal == SIGINT && info->si_code == SI_KERNEL;
+        terminal_told_program = signal == SIGINT && platform::is_from_terminal(*info);
     };
     for (int const signal : {SIGINT, SIGTERM, SIGHUP})
         ::sigaction(signal, &action, nullptr);
@@ -60,7 +60,7 @@ public:
         stop();
         pid_ = ::fork();
         if (pid_ == 0) {
-            ::prctl(PR_SET_PDEATHSIG, SIGTERM); // if janusc is killed
+            platform::terminate_with_parent(); // if janusc is killed
             ::_exit(start());
         }
         if (pid_ < 0)

@@ -1,5 +1,7 @@
 #include "driver/building/content_hash.hpp"
 
+#include "platform/platform.hpp"
+
 #include <array>
 #include <cstring>
 
@@ -36,9 +38,10 @@ ContentHash& ContentHash::add_status(std::filesystem::path const& file)
 {
     add(file.string());
     if (struct stat status{}; ::stat(file.c_str(), &status) == 0) {
+        timespec const modified = platform::modification_time(status);
         add(static_cast<std::uint64_t>(status.st_size));
-        add(static_cast<std::uint64_t>(status.st_mtim.tv_sec));
-        add(static_cast<std::uint64_t>(status.st_mtim.tv_nsec));
+        add(static_cast<std::uint64_t>(modified.tv_sec));
+        add(static_cast<std::uint64_t>(modified.tv_nsec));
     }
     return *this;
 }

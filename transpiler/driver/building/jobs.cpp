@@ -1,13 +1,13 @@
 #include "driver/building/jobs.hpp"
 
 #include "driver/building/process.hpp"
+#include "platform/platform.hpp"
 
 #include <csignal>
 #include <cstdlib>
 #include <iostream>
 #include <list>
 #include <poll.h>
-#include <sched.h>
 #include <unistd.h>
 
 namespace janus::driver {
@@ -44,21 +44,13 @@ struct RunningJob {
     ChildProcess process;
 };
 
-std::size_t processors()
-{
-    cpu_set_t allowed;
-    return ::sched_getaffinity(0, sizeof allowed, &allowed) == 0
-               ? static_cast<std::size_t>(CPU_COUNT(&allowed))
-               : 1;
-}
-
 std::list<RunningJob>::iterator first_to_end(std::list<RunningJob>& running)
 {
     std::vector<pollfd> outputs;
     for (RunningJob const& one : running)
         outputs.push_back({one.process.output_descriptor(), POLLIN, 0});
     for (;;) {
-        if (::poll(outputs.data(), outputs.size(), -1) < 0)
+        if (::poll(outputs.data(), static_cast<nfds_t>(outputs.size()), -1) < 0)
             continue;
         auto one = running.begin();
         for (pollfd const& output : outputs) {
@@ -83,7 +75,8 @@ std::string run_jobs(std::span<Job> jobs, std::filesystem::path const& folder)
     std::list<RunningJob> running;
     std::string complaints;
     while (!jobs.empty() || !running.empty()) {
-        for (; !jobs.empty() && running.size() < processors(); jobs = jobs.subspan(1))
+        for (; !jobs.empty() && running.size() < platform::processor_count();
+             jobs = jobs.subspan(1))
             running.emplace_back(jobs.front(), folder);
         progress.show(running.front().job.title, running.size() - 1 + jobs.size());
         auto const ended = first_to_end(running);

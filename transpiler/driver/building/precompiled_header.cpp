@@ -51,7 +51,7 @@ Words shared_link_flags(Toolchain const& toolchain)
     Words flags = toolchain.link_flags;
     std::replace(flags.begin(), flags.end(), toolchain.libraries.front().string(),
                  (toolchain.precompiled() / "runtime.so").string());
-    return flags;
+    return joined(flags, platform::flags_to_load_from(toolchain.format, toolchain.precompiled()));
 }
 
 /// All of the runtime as one shared library, which leaves next to nothing to link for a program.
@@ -62,8 +62,9 @@ std::string prelink(Toolchain const& toolchain, fs::path const& folder)
         return "the toolchain names no library\n";
     // The archive first: of a function that both have, its copy is the optimised one.
     Job job{"linking the runtime, once",
-            {toolchain.linker, "-shared", "-o", "runtime.so", "-Wl,--whole-archive",
-             toolchain.libraries.front(), "-Wl,--no-whole-archive"}};
+            joined({toolchain.linker},
+                   platform::flags_to_share(toolchain.format, toolchain.libraries.front(),
+                                            "runtime.so"))};
     job.command = joined(joined(job.command, code_in(toolchain, folder)),
                          joined(toolchain.link_flags, toolchain.fast_link_flags));
     std::string const said = run_jobs({&job, 1}, folder);

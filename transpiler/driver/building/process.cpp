@@ -1,5 +1,7 @@
 #include "driver/building/process.hpp"
 
+#include "platform/platform.hpp"
+
 #include <array>
 #include <cerrno>
 #include <cstring>
@@ -7,6 +9,8 @@
 #include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+extern char** environ;
 
 namespace janus::driver {
 
@@ -27,8 +31,10 @@ ChildProcess::ChildProcess(std::vector<std::string> const& command,
                            std::filesystem::path const& folder)
 {
     std::array<int, 2> ends{};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0)
+    if (::pipe(ends.data()) != 0)
         throw std::system_error(errno, std::generic_category(), "cannot start a compiler");
+    for (int const end : ends)
+        ::fcntl(end, F_SETFD, FD_CLOEXEC);
     pipe_ = ends[0];
     posix_spawn_file_actions_t actions;
     posix_spawn_file_actions_init(&actions);
@@ -81,9 +87,10 @@ int ChildProcess::finish()
 
 std::optional<Executable> Executable::open(std::filesystem::path const& path)
 {
-    std::FILE* const file = std::fopen(path.c_str(), "re");
+    std::FILE* const file = std::fopen(path.c_str(), "r");
     if (!file)
         return std::nullopt;
+    ::fcntl(::fileno(file), F_SETFD, FD_CLOEXEC);
     Executable opened;
     opened.path_ = path;
     opened.file_.reset(file, [](std::FILE* held) { std::fclose(held); });
@@ -96,7 +103,7 @@ std::filesystem::path Executable::path() const
         return path_;
     int const descriptor = ::fileno(file_.get());
     ::fcntl(descriptor, F_SETFD, 0); // gdb opens it when we have become gdb
-    return "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(descriptor);
+    return platform::path_of_descriptor(descriptor);
 }
 
 std::string become(std::filesystem::path const& program, std::vector<std::string> const& arguments)

@@ -1,5 +1,4 @@
-//! Starting other programs: the C++ compiler, and in the end the user's own. Linux only, driver
-//! only.
+//! Starting other programs: the C++ compiler, and in the end the user's own. For the driver only.
 #pragma once
 
 #include <cstdio>

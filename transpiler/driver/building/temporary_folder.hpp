@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <string>
+#include <unistd.h> // macOS declares mkdtemp here
 
 namespace janus::driver {
 

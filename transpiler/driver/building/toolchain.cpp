@@ -3,6 +3,7 @@
 #include "driver/building/compiler.hpp"
 #include "driver/building/content_hash.hpp"
 #include "driver/building/output_file.hpp"
+#include "platform/platform.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -64,6 +65,9 @@ std::string link_problem(Toolchain const& toolchain, fs::path const& file)
         std::ranges::any_of(toolchain.link_flags, is_sanitizer))
         return "this runtime was built with sanitizers, which cannot be linked statically; use a "
                "release build of Janus";
+    if (toolchain.mode == BuildMode::release_static &&
+        toolchain.format == platform::ObjectFormat::mach_o)
+        return "macOS has no static executables; build without --static";
     std::string missing;
     for (fs::path const& library : toolchain.libraries)
         if (std::error_code error; !fs::exists(library, error))
@@ -88,14 +92,11 @@ std::vector<std::string> flags_of(BuildMode mode)
     return {"-O0", "-g1", "-fPIC"}; // the precompiled code goes into a shared library
 }
 
-std::vector<std::string> fast_link_flags()
+std::vector<std::string> fast_link_flags(platform::ObjectFormat format)
 {
-    // mold would else still hold the program open when it says that it is done.
-    if (!find_programs("ld.mold").empty())
-        return {"-fuse-ld=mold", "-Wl,--no-fork"};
-    for (std::string const linker : {"lld", "gold"})
-        if (!find_programs("ld." + linker).empty())
-            return {"-fuse-ld=" + linker};
+    for (platform::FastLinker const& linker : platform::fast_linkers(format))
+        if (!find_programs(linker.program).empty())
+            return linker.flags;
     return {};
 }
 
@@ -139,6 +140,8 @@ private:
             std::error_code error;
             if (toolchain.mode == BuildMode::quick && fs::exists(value, error))
                 toolchain.compiler = value;
+        } else if (key == "format" && value == "mach-o") {
+            toolchain.format = platform::ObjectFormat::mach_o;
         } else if (key == "flag") {
             toolchain.compile_flags.push_back(value);
             toolchain.link_flags.push_back(value);
@@ -218,7 +221,7 @@ void identify(Toolchain& toolchain, BuildCache const* cache)
     toolchain.link_identity = hash.text();
     for (std::string const& flag : toolchain.warning_flags)
         hash.add(flag);
-    hash.add_status(fs::read_symlink("/proc/self/exe", error));
+    hash.add_status(platform::own_executable());
     // Programs need the shared library in there.
     hash.add_status(toolchain.precompiled());
     toolchain.identity = hash.text();
@@ -228,8 +231,7 @@ void identify(Toolchain& toolchain, BuildCache const* cache)
 
 fs::path program_folder()
 {
-    std::error_code error;
-    return fs::read_symlink("/proc/self/exe", error).parent_path();
+    return platform::own_executable().parent_path();
 }
 
 std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode, BuildCache const* cache)
@@ -255,7 +257,7 @@ std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode, BuildCach
     // Looking for warnings takes time, and nobody would see them.
     if (reader.toolchain.warning_flags.empty())
         reader.toolchain.warning_flags = {"-w"};
-    reader.toolchain.fast_link_flags = fast_link_flags();
+    reader.toolchain.fast_link_flags = fast_link_flags(reader.toolchain.format);
     identify(reader.toolchain, cache);
     return std::move(reader.toolchain);
 }

@@ -3,6 +3,8 @@
 //! file from its own place, so a tree may be moved as a whole. Reads files, so for the driver only.
 #pragma once
 
+#include "platform/linker.hpp"
+
 #include <filesystem>
 #include <string>
 #include <variant>
@@ -24,6 +26,7 @@ struct Toolchain {
     std::filesystem::path folder; // of the file that describes it
     std::string compiler;
     bool is_clang = false;
+    platform::ObjectFormat format = platform::ObjectFormat::elf;
     std::vector<std::string> compile_flags;   // include folders too
     std::vector<std::string> warning_flags;   // they leave a precompiled header valid
     std::string linker;                       // the compiler that the runtime was built with

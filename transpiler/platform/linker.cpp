@@ -1,0 +1,34 @@
+#include "platform/linker.hpp"
+
+namespace janus::platform {
+
+std::vector<FastLinker> fast_linkers(ObjectFormat format)
+{
+    // Apple's linker is fast, and mold and gold cannot write its format.
+    if (format == ObjectFormat::mach_o)
+        return {};
+    // Without --no-fork, mold would still hold the program open when it reports that it is done.
+    return {{"ld.mold", {"-fuse-ld=mold", "-Wl,--no-fork"}},
+            {"ld.lld", {"-fuse-ld=lld"}},
+            {"ld.gold", {"-fuse-ld=gold"}}};
+}
+
+std::vector<std::string> flags_to_share(ObjectFormat format, std::filesystem::path const& archive,
+                                        std::string const& name)
+{
+    if (format == ObjectFormat::mach_o)
+        return {"-dynamiclib",    "-o",          name,   "-install_name",
+                "@rpath/" + name, "-force_load", archive};
+    return {"-shared", "-o", name, "-Wl,--whole-archive", archive, "-Wl,--no-whole-archive"};
+}
+
+// An ELF program remembers the path by which it was given a library without a soname.
+std::vector<std::string> flags_to_load_from(ObjectFormat format,
+                                            std::filesystem::path const& folder)
+{
+    if (format == ObjectFormat::mach_o)
+        return {"-rpath", folder};
+    return {};
+}
+
+} // namespace janus::platform
