@@ -85,6 +85,7 @@ check_names() {
 # own. So may a file, which then joins layers: it is where one calls the other. A second line for a
 # folder goes on with the first.
 transpiler_layers='
+platform:
 source:
 diagnostics: source
 syntax: source diagnostics
@@ -102,34 +103,35 @@ semantics/analyse: source diagnostics syntax semantics/program semantics/environ
 semantics/generics: source diagnostics syntax semantics/program semantics/environment
 lowering: source diagnostics syntax semantics
 emit: source lowering
-driver: source diagnostics syntax semantics lowering emit'
+driver: platform source diagnostics syntax semantics lowering emit'
 
 runtime_layers='
 values:
+platform: values
 codec: values
-seams: values
+seams: values platform
 observe: values seams
-memory: values seams
-scheduler: values seams memory
-message: values seams observe memory scheduler
+memory: values platform seams
+scheduler: values platform seams memory
+message: values platform seams observe memory scheduler
 actor: values seams observe memory scheduler message
 task: values seams memory scheduler message actor
 encoding: values scheduler message
 json: values encoding
 wire: values seams codec memory scheduler message actor
 peer: values codec seams scheduler message actor wire
-store: values seams codec memory
+store: values platform seams codec memory
 grain: values codec json seams memory scheduler message actor task store
-transport: seams
+transport: platform seams
 membership: values codec seams message store peer
 placement: values message actor grain peer membership
 supervision: values seams message actor grain
-files: values seams scheduler message actor task
+files: values platform seams scheduler message actor task
 net: values seams scheduler message actor task transport
 http: values json encoding seams actor task transport net
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 node: values seams observe scheduler message actor grain supervision peer transport
-node: membership placement http
+node: platform membership placement http
 program: values seams observe scheduler message actor store grain transport sim node'
 
 # Where a public header belongs that lies in no folder of its layer, as those below `detail` do.
@@ -271,7 +273,7 @@ check_seams() {
     local word='(^|[^A-Za-z0-9_.>])'
     logic_files() {
         own_files runtime-lib transpiler -- .cpp .hpp |
-            grep -v -e '^runtime-lib/src/seams/' -e '^transpiler/driver/'
+            grep -v -e '^runtime-lib/src/seams/' -e '^transpiler/driver/' -e '/platform/'
     }
     logic_files | find_in_code '_clock::now' 'a clock read outside of src/seams'
     logic_files | find_in_code \
@@ -280,7 +282,8 @@ check_seams() {
     local lock='((shared_|recursive_|timed_)?mutex|condition_variable(_any)?)'
     logic_files | find_in_code "std::(jthread|thread|async|$lock)([^A-Za-z0-9_]|\$)" \
         'threads or locks outside of src/seams'
-    logic_files | find_in_code "$word"'(s?rand|random_device|getrandom|mt19937(_64)?)[ ({;]' \
+    local random='(s?rand|random_device|getrandom|getentropy|mt19937(_64)?)'
+    logic_files | find_in_code "$word${random}[ ({;]" \
         'randomness outside of src/seams'
     own_files runtime-lib transpiler tests -- .cpp .hpp |
         find_in_code 'atomic_(thread|signal)_fence' 'a stand-alone fence'
@@ -288,6 +291,43 @@ check_seams() {
     own_files tests -- .cpp .hpp |
         find_in_code '(^|[^A-Za-z0-9_.>:])(usleep|nanosleep|sleep) *\(|this_thread::sleep' \
             'a sleep in a test'
+}
+
+# What only Linux, macOS or one processor has stays in the two folders named `platform`.
+check_platform() {
+    portable_files() {
+        own_files runtime-lib transpiler -- .cpp .hpp |
+            grep -v -e '/platform/' -e '^transpiler/lowering/spelling/c_[a-z]*_names\.cpp$'
+    }
+    local headers='(linux|asm|mach|mach-o)/.*|malloc|elf|link|endian|cpuid|.*intrin|arm_[a-z]*'
+    headers+='|sys/(epoll|event|eventfd|signalfd|timerfd|inotify|prctl|syscall|vfs|statfs|sysinfo)'
+    headers+='|sys/(sendfile|auxv|sysctl)'
+    local calls='syscall|prctl|pipe2|dup3|accept4|ppoll|(event|signal)fd|close_range|execvpe|sbrk'
+    calls+='|(epoll|timerfd|inotify|pidfd|memfd)_[a-z_0-9]*|sched_[gs]et(affinity|cpu)|getrandom'
+    calls+='|madvise|mremap|mallopt|malloc_trim|fallocate|renameat2|statfs|statx|sendfile'
+    calls+='|pthread_[a-z_]*_np|kqueue|__builtin_ia32_[a-z_0-9]*|_mm_[a-z_0-9]*|__rdtscp?'
+    local names='CLOCK_(BOOTTIME|[A-Z]*_COARSE)|F_OFD_[A-Z]*|SOCK_(CLOEXEC|NONBLOCK)|TIOCOUTQ'
+    names+='|TCP_(KEEP[A-Z]*|USER_TIMEOUT|CORK|QUICKACK)|O_(PATH|TMPFILE|DIRECT)|POLLRDHUP'
+    names+='|SI_KERNEL|st_[acm]tim(espec)?|__(linux|APPLE|GLIBC|ELF|x86_64|aarch64)__'
+    local edge='[^A-Za-z0-9_]'
+    portable_files | find_in_code "^ *# *include *<($headers)[.]h>" \
+        'a header that is not portable, outside of platform/'
+    portable_files | find_in_code "(^|$edge)(($calls) *[(]|($names)($edge|\$))" \
+        'a call or name that is not portable, outside of platform/'
+    portable_files | find_in_code '"/(proc|sys)/|"lib[a-z]*[.]so|"-Wl,|"-fuse-ld' \
+        'a path or linker flag that is not portable, outside of platform/'
+    portable_files | find_in_code "(^|$edge)(asm|__asm__)( volatile)? *[(] *\"[^\"]" \
+        'assembly outside of platform/'
+}
+
+# g++ ignores `alignas` on the local variables of a coroutine, and any function may become one.
+check_alignment() {
+    own_files runtime-lib examples -- .cpp .hpp | xargs -r awk '
+        FNR == 1 || index($0, closing) == 1 { closing = "none" }
+        closing == "none" && /^ *\{$/ { closing = $0; sub(/\{/, "}", closing) }
+        closing != "none" && /^[^\/]*alignas *\(/ {
+            print FILENAME ":" FNR ": alignas on a local variable"
+        }'
 }
 
 check_leftovers() {
@@ -302,7 +342,8 @@ check_leftovers() {
     done
 }
 
-checks=(lengths function_lengths names layers architecture libraries seams leftovers)
+checks=(lengths function_lengths names layers architecture libraries seams platform alignment
+    leftovers)
 (($# == 0)) || checks=("$@")
 
 complaints=""

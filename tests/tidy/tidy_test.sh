@@ -8,7 +8,7 @@ tree="$2"
 rm -rf "$tree"
 mkdir -p "$tree"/{transpiler/{source,syntax,emit,odd},runtime-lib/{include/janus,src/{actor,seams}}}
 mkdir -p "$tree"/{tests/unit,templates/cpp,build,docs,runtime-lib/src/unknown}
-mkdir -p "$tree"/transpiler/semantics/{program,check/calls}
+mkdir -p "$tree"/transpiler/{platform,semantics/{program,check/calls}}
 
 put() { # FILE TEXT
     printf '%b\n' "$2" >"$tree/$1"
@@ -21,6 +21,8 @@ repeat() { # COUNT TEXT
 
 put transpiler/source/right.cpp "#include \"source/right.hpp\"\n$(repeat 50 äö)\n// std::mutex"
 put runtime-lib/src/seams/clock.cpp 'auto x = std::chrono::steady_clock::now();\nstd::mutex m;'
+put transpiler/platform/right.cpp '#include <sys/prctl.h>\nint x = prctl(1);'
+put runtime-lib/src/actor/aligned.hpp 'void f()\n{\n}\nstruct S {\n    alignas(64) int x;\n};'
 put build/util.cpp "$(repeat 101 x)"
 
 put transpiler/source/wide.cpp "$(repeat 101 x)"
@@ -57,6 +59,12 @@ put runtime-lib/src/actor/thread.cpp 'std::thread t;'
 put runtime-lib/src/actor/random.cpp 'int x = rand();'
 put runtime-lib/src/actor/sleep.cpp 'std::this_thread::sleep_for(x);'
 put runtime-lib/src/seams/fence.cpp 'std::atomic_thread_fence(order);'
+put runtime-lib/src/seams/linux_header.cpp '#include <sys/epoll.h>'
+put runtime-lib/src/seams/linux_call.cpp 'int x = ::pipe2(ends, 0);'
+put runtime-lib/src/seams/linux_name.cpp 'auto x = status.st_mtim;'
+put runtime-lib/src/seams/assembly.cpp 'asm volatile("pause");'
+put transpiler/source/linux_path.cpp 'auto x = "/proc/self/exe";'
+put runtime-lib/src/actor/aligned.cpp 'void f()\n{\n    alignas(64) int x;\n}'
 put tests/unit/sleep_test.cpp 'std::this_thread::sleep_for(x);'
 put transpiler/source/todo.cpp '// TODO later'
 put transpiler/source/todo_with_issue.cpp '// TODO(#12) later'
@@ -69,6 +77,7 @@ docs/architecture.md:1
 runtime-lib/include/janus/actor.hpp:1
 runtime-lib/include/janus/reply.hpp:1
 runtime-lib/include/janus/text.hpp:1
+runtime-lib/src/actor/aligned.cpp:3
 runtime-lib/src/actor/clock.cpp:1
 runtime-lib/src/actor/detail_upwards.cpp:1
 runtime-lib/src/actor/io.hpp:1
@@ -78,7 +87,11 @@ runtime-lib/src/actor/random.cpp:1
 runtime-lib/src/actor/sleep.cpp:1
 runtime-lib/src/actor/thread.cpp:1
 runtime-lib/src/actor/upwards.cpp:1
+runtime-lib/src/seams/assembly.cpp:1
 runtime-lib/src/seams/fence.cpp:1
+runtime-lib/src/seams/linux_call.cpp:1
+runtime-lib/src/seams/linux_header.cpp:1
+runtime-lib/src/seams/linux_name.cpp:1
 templates/cpp/unused.cpp.in:1
 tests/unit/sleep_test.cpp:1
 transpiler/emit/sideways.cpp:1
@@ -86,6 +99,7 @@ transpiler/odd/layer.cpp:1
 transpiler/semantics/program/upwards.cpp:1
 transpiler/source/blank.cpp:1
 transpiler/source/CamelCase.cpp:1
+transpiler/source/linux_path.cpp:1
 transpiler/source/long_function.cpp:2
 transpiler/source/tab.cpp:1
 transpiler/source/tall.cpp:501
