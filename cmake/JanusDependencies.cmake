@@ -31,7 +31,11 @@ janus_require(pegtl 3.2 CONFIG PACKAGES tao-pegtl-dev PEGTL-devel pegtl)
 
 # gcc brings a library that finds the places of a backtrace; every compiler links it, but only gcc
 # finds its header. Without it a backtrace shows names only.
-find_program(JANUS_GCC NAMES g++)
+if(NOT CMAKE_CROSSCOMPILING)
+  find_program(JANUS_GCC NAMES g++)
+elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  set(JANUS_GCC "${CMAKE_CXX_COMPILER}")
+endif()
 if(JANUS_GCC)
   execute_process(COMMAND "${JANUS_GCC}" -print-file-name=include
     OUTPUT_VARIABLE gcc_include OUTPUT_STRIP_TRAILING_WHITESPACE)

@@ -1,0 +1,91 @@
+# `./dev test arm` and `./dev test macos`; docs/platforms.md says what they show. Sourced by `dev`.
+
+cross_folder="$root/build/cross"
+
+# Unpacks the arm64 builds of the libraries in `packages` into build/cross/libraries. apt keeps its
+# lists there as well, so the packages of this machine stay as they are. The C and C++ standard
+# libraries are left out, because each cross compiler brings its own.
+unpack_arm_libraries() {
+    local target="$cross_folder/libraries" state="$cross_folder/apt" wanted=() package link
+    [[ ! -d "$target" ]] || return 0
+    command -v apt-get >/dev/null || fail "the libraries for arm64 can be fetched only with apt" 2
+    # Of the alternatives `a|b`, this takes the one that is installed here.
+    for package in $(tr ' |' '\n' <<<"${packages[*]}" | grep -xFf <(installed_packages)); do
+        case "$package" in
+        libclang* | libbenchmark*) ;;
+        lib*-dev | zlib1g-dev | tao-pegtl-dev | catch2) wanted+=("$package") ;;
+        esac
+    done
+    say "unpacking the libraries for arm64 into build/cross"
+    rm -rf "$state"
+    mkdir -p "$state"/{lists/partial,archives/partial,unpacked}
+    touch "$state/status"
+    local apt=(apt-get -o APT::Architecture=arm64 -o APT::Architectures=arm64
+        -o Dir::State="$state" -o Dir::State::status="$state/status" -o Dir::Cache="$state")
+    quietly "$state/update.log" "${apt[@]}" update || return 1
+    quietly "$state/download.log" "${apt[@]}" install --yes --download-only \
+        --no-install-recommends "${wanted[@]}" || return 1
+    for package in "$state"/archives/*.deb; do
+        case "${package##*/}" in
+        libc6* | libc-* | linux-libc-* | libstdc++* | libgcc* | lib*san[0-9]*) ;;
+        *) dpkg-deb --extract "$package" "$state/unpacked" || return 1 ;;
+        esac
+    done
+    # An absolute link would lead to a file of this machine.
+    while read -r link; do
+        ln -sfnr "$state/unpacked$(readlink "$link")" "$link"
+    done < <(find "$state/unpacked" -type l -lname '/*')
+    mv "$state/unpacked" "$target" && rm -rf "$state"
+}
+
+# configure_cross NAME CMAKE-ARGUMENTS...: configures build/NAME with its toolchain file.
+configure_cross() {
+    local name="$1"
+    shift
+    quietly "$root/build/$name/configure.log" cmake -S "$root" -B "$root/build/$name" -G Ninja \
+        --toolchain "$root/cmake/toolchains/$name.cmake" -DCMAKE_BUILD_TYPE=Debug \
+        -DCMAKE_CXX_FLAGS_DEBUG=-g0 -DJANUS_WERROR=ON -DJANUS_INSTALL=OFF \
+        -DJANUS_CROSS_LIBRARIES="$cross_folder/libraries" \
+        -DJANUS_JANUSC_EXECUTABLE="$root/build/dev/bin/janusc" "$@"
+}
+
+# Runs the runtime's tests and the demonstration under qemu, once with each platform layer. Only the
+# files of that layer are compiled again for the second run.
+test_arm() {
+    local folder="$root/build/arm" status=0 fallback
+    # qemu turns vfork into fork, so posix_spawn cannot report that a program is missing.
+    local needs_vfork='a program that does not exist has failed to start'
+    packages+=(g++-aarch64-linux-gnu qemu-user)
+    set_up
+    unpack_arm_libraries || return 1
+    for fallback in ON OFF; do
+        say "building build/arm with JANUS_POSIX_FALLBACK=$fallback"
+        configure_cross arm -DJANUS_TEST_FOLDERS=runtime -DJANUS_PRECOMPILE=ON \
+            -DJANUS_POSIX_FALLBACK="$fallback" || return 1
+        quietly "$folder/build.log" ninja -C "$folder" -j "$jobs" runtime_tests demo || return 1
+        ctest --test-dir "$folder" --output-on-failure --no-tests=error -j "$jobs" \
+            --exclude-regex "$needs_vfork" || status=1
+        bash "$root/tests/examples/demo_output.sh" "$folder/demo-in-qemu" || status=1
+    done
+    return "$status"
+}
+
+# Compiles the runtime, the transpiler and the demonstration for macOS, without linking them.
+test_macos() {
+    local folder="$root/build/macos" zig objects
+    zig="$(command -v "${JANUS_ZIG:-zig}")" || {
+        say "macos: zig 0.15 or later is missing; put it in PATH, or name it in JANUS_ZIG"
+        say "(conda-forge has it: micromamba create -p build/zig -c conda-forge zig)"
+        return 1
+    }
+    set_up
+    unpack_arm_libraries || return 1
+    say "compiling build/macos"
+    export ZIG_GLOBAL_CACHE_DIR="$folder/zig-cache" ZIG_LOCAL_CACHE_DIR="$folder/zig-cache"
+    configure_cross macos -DJANUS_ZIG="$zig" -DJANUS_BUILD_TESTS=OFF || return 1
+    mapfile -t objects < <(ninja -C "$folder" -t targets all |
+        sed -nE 's/^((runtime-lib|transpiler|cmake|examples\/CMakeFiles\/demo).*\.o): .*/\1/p')
+    ((${#objects[@]} > 0)) || fail "macos: found nothing to compile"
+    quietly "$folder/build.log" ninja -C "$folder" -j "$jobs" -k 0 "${objects[@]}" || return 1
+    say "macos: ${#objects[@]} translation units compile"
+}
