@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <set>
+
 namespace janus::oracle {
 
 using ast::as;
@@ -19,13 +21,23 @@ std::vector<Value> evaluate_arguments(Machine& machine, ast::Call const& node, S
     return values;
 }
 
+bool is_list_of_objects(ast::Type const& type)
+{
+    return type.kind == ast::TypeKind::list &&
+           static_cast<ast::WrappedType const&>(type).inner->kind == ast::TypeKind::dyn;
+}
+
 /// Appends a place for each argument: the caller's own for `&mut`, `&dyn` and `[]T`, otherwise a
 /// copy.
 std::vector<Place> pass_arguments(Machine& machine, ast::Call const& node, Scope scope,
                                   ast::Function const& callee, std::vector<Place> places = {})
 {
+    std::set<Value const*> shared_lists;
     for (ast::Argument const& argument : node.arguments) {
-        ast::TypeKind const type = callee.parameters[places.size()].type->kind;
+        ast::Type const& declared = *callee.parameters[places.size()].type;
+        ast::TypeKind const type = declared.kind;
+        if (is_list_of_objects(declared) && ast::get_if<ast::NameExpr>(argument.value))
+            shared_lists.insert(locate(machine, *argument.value, scope).variable);
         auto const* const borrow = ast::get_if<ast::Unary>(argument.value);
         if (borrow && borrow->op == ast::UnaryOp::reference_mut)
             places.push_back(locate(machine, *borrow->operand, scope));
@@ -34,6 +46,10 @@ std::vector<Place> pass_arguments(Machine& machine, ast::Call const& node, Scope
         else
             places.push_back(machine.new_variable(evaluate(machine, *argument.value, scope)));
     }
+    // The language passes such a list without copying its objects, which a `Value` cannot express.
+    for (Place const& place : places)
+        if (shared_lists.contains(place.variable))
+            throw Incomparable{"a list of trait objects shares them with another argument"};
     return places;
 }
 

@@ -56,8 +56,8 @@ struct Value {
 struct Panic {
     std::string code;
 };
-/// Thrown when the program cannot be compared, because it is too large or because the language
-/// allows more than one outcome.
+/// Thrown when the program cannot be compared, because it is too large, because the language allows
+/// more than one outcome, or because it shares objects that the interpreter copies.
 struct Incomparable {
     std::string reason;
 };
