@@ -17,7 +17,11 @@ if(NOT folders)
     debugging cmake dev tidy sim soak crash net mixed)
 endif()
 
-find_package(Catch2 2.13 CONFIG REQUIRED)
+# Asking for 2.13 would refuse Catch2 3, because the package accepts only its own major version.
+find_package(Catch2 CONFIG REQUIRED)
+if(Catch2_VERSION VERSION_LESS 2.13)
+  message(FATAL_ERROR "The tests need Catch2 2.13 or later, but found ${Catch2_VERSION}")
+endif()
 include(Catch)
 include(JanusProgramTests)
 include(JanusProgramBatches)
@@ -42,7 +46,7 @@ function(janus_add_test_folder folder header)
   endif()
   add_executable(${folder}_tests ${sources})
   janus_own_target(${folder}_tests)
-  janus_precompile(${folder}_tests <catch2/catch.hpp> <chrono> ${header})
+  janus_precompile(${folder}_tests <catch2.hpp> <chrono> ${header})
   janus_compile_together(${folder}_tests ${sources})
   target_compile_definitions(${folder}_tests PRIVATE JANUS_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   target_link_libraries(${folder}_tests PRIVATE janus_test_main ${ARGN})
@@ -52,7 +56,6 @@ function(janus_add_test_folder folder header)
   endif()
   catch_discover_tests(${folder}_tests
     TEST_PREFIX "${JANUS_TEST_PREFIX}${folder}/"
-    EXTRA_ARGS --warn NoTests
     PROPERTIES LABELS ${folder} TIMEOUT ${timeout} SKIP_REGULAR_EXPRESSION "skipped:")
 endfunction()
 

@@ -3,7 +3,7 @@
 #include "driver/disk.hpp"
 #include "driver/generate.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <algorithm>
 #include <cstdlib>

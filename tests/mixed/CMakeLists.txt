@@ -19,5 +19,4 @@ target_include_directories(mixed_tests PRIVATE "${PROJECT_SOURCE_DIR}/runtime-li
 target_link_libraries(mixed_tests PRIVATE janus_test_main Boost::serialization)
 catch_discover_tests(mixed_tests
   TEST_PREFIX "${JANUS_TEST_PREFIX}mixed/"
-  EXTRA_ARGS --warn NoTests
   PROPERTIES LABELS mixed TIMEOUT 120)

@@ -1,4 +1,4 @@
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <boost/serialization/base_object.hpp>
 #include <boost/serialization/binary_object.hpp>
@@ -12,7 +12,7 @@
 
 namespace {
 
-using Catch::Contains;
+using Catch::Matchers::ContainsSubstring;
 
 template <class T> std::string archived(T const& value)
 {
@@ -121,8 +121,9 @@ TEST_CASE("a class is given the version that was saved, unless that is newer tha
 
 TEST_CASE("a class that changes without a new version is refused")
 {
-    CHECK_THROWS_WITH(restored<Cash<int>>(archived(Nothing{})), Contains("`cash` is missing"));
-    CHECK_THROWS_WITH(restored<Nothing>(archived(Cash<int>{})), Contains("does not load"));
+    CHECK_THROWS_WITH(restored<Cash<int>>(archived(Nothing{})),
+                      ContainsSubstring("`cash` is missing"));
+    CHECK_THROWS_WITH(restored<Nothing>(archived(Cash<int>{})), ContainsSubstring("does not load"));
     CHECK_THROWS_WITH(restored<Cash<int>>(archived(Cash<std::string>{})),
                       "`cash` is not an integer");
     CHECK_THROWS_WITH(restored<Cash<std::uint8_t>>(archived(Cash<int>{-1})),
@@ -155,9 +156,9 @@ TEST_CASE("a C++ class nests at most 64 levels deep in both directions")
     }
     std::string const deepest = archived(nest);
     CHECK_NOTHROW(restored<Nest>(deepest));
-    CHECK_THROWS_WITH(archived(std::tuple(nest)), Contains("deeper than 64"));
+    CHECK_THROWS_WITH(archived(std::tuple(nest)), ContainsSubstring("deeper than 64"));
 
     std::string deeper = deepest.substr(0, 1);
     janus::detail::append_counted(deeper, deepest);
-    CHECK_THROWS_WITH(restored<std::tuple<Nest>>(deeper), Contains("deeper than 64"));
+    CHECK_THROWS_WITH(restored<std::tuple<Nest>>(deeper), ContainsSubstring("deeper than 64"));
 }

@@ -2,7 +2,7 @@
 
 #include <mutex>
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <janus/actor.hpp>
 #include <janus/system.hpp>

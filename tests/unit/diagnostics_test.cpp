@@ -3,7 +3,7 @@
 #include "diagnostics/nearest_name.hpp"
 #include "diagnostics/render.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <set>
 

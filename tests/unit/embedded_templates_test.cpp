@@ -1,6 +1,6 @@
 #include "emit/embedded_templates.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <algorithm>
 #include <filesystem>

@@ -2,7 +2,7 @@
 #include "emit/statement_text.hpp"
 #include "emit/writer.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 using namespace janus::emit;
 namespace cpp = janus::lowering::cpp;

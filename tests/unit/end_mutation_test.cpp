@@ -3,7 +3,7 @@
 #include "syntax/dump/dump.hpp"
 #include "syntax/lexer/lexer.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <filesystem>
 #include <string>

@@ -2,7 +2,10 @@
 #include "syntax/grammar/control.hpp"
 #include "syntax/lexer/lexer.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
+#if __has_include(<tao/pegtl/debug/analyze.hpp>) // PEGTL 4
+#include <tao/pegtl/debug/analyze.hpp>
+#else
 #include <tao/pegtl/contrib/analyze.hpp>
 
 #include <string>

@@ -2,7 +2,7 @@
 #include "parsed_text.hpp"
 #include "syntax/formatter/formatter.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <string>
 #include <vector>

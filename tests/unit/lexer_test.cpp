@@ -1,7 +1,7 @@
 #include "source/utf8.hpp"
 #include "syntax/lexer/lexer.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <string>
 #include <vector>

@@ -2,7 +2,7 @@
 #include "lowering/spelling/names.hpp"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 #include <string>
 
 using namespace janus::lowering;

@@ -2,7 +2,7 @@
 #include "parsed_text.hpp"
 #include "syntax/dump/dump.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 namespace {
 

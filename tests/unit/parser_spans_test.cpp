@@ -1,7 +1,7 @@
 // Every node lies within its parent, and its span covers what was written.
 #include "parsed_text.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <filesystem>
 #include <fstream>

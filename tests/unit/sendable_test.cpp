@@ -2,7 +2,7 @@
 
 #include "program_builder.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 using namespace janus::program_names;
 using janus::semantics::why_not_sendable;

@@ -2,7 +2,7 @@
 #include "source/module_path.hpp"
 #include "source/source_file.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 using namespace janus::source;
 

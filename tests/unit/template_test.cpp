@@ -1,7 +1,7 @@
 #include "emit/embedded_templates.hpp"
 #include "emit/template_engine.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 #include <set>
 #include <stdexcept>
 

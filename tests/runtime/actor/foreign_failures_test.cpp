@@ -1,7 +1,7 @@
 // Failures that do not come from Janus: exceptions of C++ and a lack of memory in a handler. The
 // actor crashes, says with what, and everybody else lives on.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <new>
 #include <stdexcept>

@@ -1,6 +1,6 @@
 // The first backtrace of a program takes long to find; only the log waits for it.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <chrono>
 #include <condition_variable>

@@ -1,6 +1,6 @@
 // Monitors, links, names and delayed messages.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "probe.hpp"
 #include "virtual_world.hpp"

@@ -1,6 +1,6 @@
 // What an actor that is told to stop still waits for, in virtual time.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 // What wakes up from outside of the workers: messages of other threads, timers.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <thread>
 

@@ -1,7 +1,7 @@
 // Many actors on real threads that ask, crash, stop, are killed and supervised, all at once. What
 // is checked: every ask ends, every count is right, and the sanitizers see nothing.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "../supervision/traced_worker.hpp"
 #include "probe.hpp"

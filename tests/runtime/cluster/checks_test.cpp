@@ -1,6 +1,6 @@
 // The checks that a simulation makes for any program: each finds the bug that is planted for it.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <janus/supervisor.hpp>
 

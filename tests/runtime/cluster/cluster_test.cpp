@@ -1,6 +1,6 @@
 // Members, takeovers and moves in a simulated cluster.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "sample_grains.hpp"
 

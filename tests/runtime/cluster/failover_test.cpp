@@ -1,6 +1,6 @@
 // The store goes on to a standby.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "sample_grains.hpp"
 

@@ -1,7 +1,7 @@
 // Situations in which other clusters have had bugs. Upgrade, write and downgrade is in
 // tests/cluster/upgrade.sh.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "sample_grains.hpp"
 

@@ -1,6 +1,6 @@
 // What waits for a grain, or is on its way there.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "peer/peer.hpp"
 #include "sample_grains.hpp"

@@ -1,7 +1,7 @@
 // Stored rows that another version of the program wrote: nothing in them is lost, and an error says
 // what cannot be read.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <janus/codec.hpp>
 

@@ -1,4 +1,4 @@
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <janus/detail/seams/file_system.hpp>
 #include <janus/detail/task/spawn_blocking.hpp>

@@ -1,6 +1,6 @@
 // Requests to a grain whose earlier turns are still on their way to the store.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <future>
 

@@ -1,6 +1,6 @@
 // Where there are many grains, the idle ones hibernate, and the names of those asleep go to a file.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <thread>
 

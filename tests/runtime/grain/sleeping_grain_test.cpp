@@ -1,6 +1,6 @@
 // A sleeping grain gives its cell back, and its references go on to the next one.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <thread>
 #include <vector>

@@ -1,6 +1,6 @@
 // Whatever is done to a state, its snapshot and its changes together are its encoding.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <janus/codec.hpp>
 #include <janus/priority_queue.hpp>

@@ -1,4 +1,4 @@
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "../actor/probe.hpp"
 #include "../actor/virtual_world.hpp"

@@ -1,6 +1,6 @@
 // Who waits for whom while mailboxes are full.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <algorithm>
 #include <numeric>

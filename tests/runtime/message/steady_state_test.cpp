@@ -1,7 +1,7 @@
 // Messages between running actors take no memory from the system, and a flood of them keeps within
 // bounds. Sanitizers have an allocator of their own, so there is nothing to count under them.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <janus/detail/memory/memory_pool.hpp>
 

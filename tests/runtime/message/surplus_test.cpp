@@ -1,7 +1,7 @@
 // Many threads send to one mailbox that keeps only the newest messages, faster than its actor takes
 // them.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <algorithm>
 #include <thread>

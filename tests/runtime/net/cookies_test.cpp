@@ -1,6 +1,6 @@
 // Finding and setting cookies.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <janus/http.hpp>
 

@@ -1,6 +1,6 @@
 // Query parameters, form fields and uploads.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <fmt/format.h>
 

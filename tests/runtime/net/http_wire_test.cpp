@@ -1,6 +1,6 @@
 // What goes over the wire, between the library and clients and servers that are none of ours.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <deque>
 #include <string>

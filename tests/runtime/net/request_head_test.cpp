@@ -1,6 +1,6 @@
 // The host and the target of a request (RFC 9112, section 3.2).
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
 // Which forwarded headers a server believes, and what they do to the origin check.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <janus/system.hpp>
 

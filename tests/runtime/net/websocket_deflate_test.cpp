@@ -1,6 +1,6 @@
 // The negotiation and the payloads of permessage-deflate (RFC 7692).
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <janus/encoding.hpp>
 

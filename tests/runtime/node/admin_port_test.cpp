@@ -1,6 +1,6 @@
 // The admin port does not depend on the workers of its node, and does not disturb them.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <atomic>
 #include <thread>

@@ -1,6 +1,6 @@
 // How a program ends: in order, and when it is told to.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <atomic>
 #include <csignal>

@@ -1,6 +1,6 @@
 // Nodes in one process, on real threads, share nothing that a program can see.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <janus/actor.hpp>
 #include <janus/detail/message/module_variables.hpp>

@@ -1,6 +1,6 @@
 // The text that Prometheus reads.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "observe/metrics.hpp"
 
@@ -14,7 +14,7 @@ TEST_CASE("every series exists with the value 0 before its first event", "[metri
           R"(janus_moves_total{reason="fill",outcome="busy"})", R"(janus_grains{type="a\"b\\"})",
           R"(janus_activations_total{type="main.Cart",outcome="failed"})",
           "janus_reminder_delay_seconds_count"}) {
-        CHECK_THAT(metrics.text(), Catch::Contains('\n' + series + " 0\n"));
+        CHECK_THAT(metrics.text(), Catch::Matchers::ContainsSubstring('\n' + series + " 0\n"));
     }
 }
 

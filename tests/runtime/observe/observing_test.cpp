@@ -1,7 +1,7 @@
 // What can be seen of a running system from outside: its tree, counts, the tracer's events and
 // warnings that do not flood.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <algorithm>
 #include <atomic>

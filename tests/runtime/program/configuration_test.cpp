@@ -1,6 +1,6 @@
 // janus.toml, --print-config, and what they must never print.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <filesystem>
 #include <fstream>
@@ -10,7 +10,7 @@
 
 namespace configuration_test {
 
-using Catch::Contains;
+using Catch::Matchers::ContainsSubstring;
 using forked_program::Finished;
 using Words = std::vector<std::string>;
 
@@ -87,7 +87,7 @@ one\ttwo \
          {R"(cluster = "C:\\a # \"b\"")", R"(node = "one\ttwo é😀\u007f\u0000\n")",
           R"(zone = "[a, b]")", R"(tls = "")", "workers = 16", "observe = true", "serve = false",
           R"(shutdown = "1500")", R"(offers = ["a", "b c"])", R"(log_level = "info")"}) {
-        CHECK_THAT(settings(printed), Contains(std::string(line) + '\n'));
+        CHECK_THAT(settings(printed), ContainsSubstring(std::string(line) + '\n'));
     }
     CHECK(settings(Project(printed.out).run({"--print-config"})) == settings(printed));
 }
@@ -101,11 +101,11 @@ TEST_CASE("the command line outranks the environment, which outranks the file", 
 {
     Project const project("log_level = 'warn'\noffers = 'a,b'");
     CHECK_THAT(settings(project.run({"--print-config"})),
-               Contains("\"warn\"") && Contains(R"(["a", "b"])"));
-    CHECK_THAT(settings(project.run({"--print-config"}, "off")), Contains("\"off\""));
+               ContainsSubstring("\"warn\"") && ContainsSubstring(R"(["a", "b"])"));
+    CHECK_THAT(settings(project.run({"--print-config"}, "off")), ContainsSubstring("\"off\""));
     CHECK_THAT(
         settings(project.run({"--offers", "c", "--log-level=error", "--print-config"}, "off")),
-        Contains("\"error\"") && Contains(R"(["c"])"));
+        ContainsSubstring("\"error\"") && ContainsSubstring(R"(["c"])"));
 }
 
 TEST_CASE("a mistake in janus.toml is reported with its file and line", "[options]")
@@ -124,7 +124,7 @@ TEST_CASE("a mistake in janus.toml is reported with its file and line", "[option
              {"workers = -1", "from 1 to 1024"},
              {"log_level = 'loud'", "'loud'"}}) {
         CHECK_THAT(Project("observe = true\n" + line).refusal(),
-                   Contains("janus.toml:2:") && Contains(message));
+                   ContainsSubstring("janus.toml:2:") && ContainsSubstring(message));
     }
 }
 
@@ -132,32 +132,35 @@ TEST_CASE("a program skips [project], unless an option has slipped into it", "[o
 {
     CHECK(Project("[project]\nentry = 'a.jan'").run().code == 0);
     CHECK_THAT(Project("[project]\nstore = 'a.db'").refusal(),
-               Contains("janus.toml:2: 'store' is an option; move it above [project]"));
+               ContainsSubstring("janus.toml:2: 'store' is an option; move it above [project]"));
 }
 
 TEST_CASE("a program does not fall back to another store than the one named", "[options]")
 {
-    CHECK_THAT(Project("store = ''").refusal(), Contains("janus.toml:1: --store: is empty"));
-    CHECK_THAT(Project(R"(store = "a\u0000b")").refusal(), Contains("NUL"));
+    CHECK_THAT(Project("store = ''").refusal(),
+               ContainsSubstring("janus.toml:1: --store: is empty"));
+    CHECK_THAT(Project(R"(store = "a\u0000b")").refusal(), ContainsSubstring("NUL"));
     Project const project("");
-    CHECK_THAT(project.refusal({"--store=", "--observe"}), Contains("--store: is empty"));
-    CHECK_THAT(project.refusal({"--config", "absent.toml"}), Contains("cannot read 'absent.toml'"));
-    CHECK_THAT(project.refusal({"--config", "."}), Contains("cannot read '.'"));
+    CHECK_THAT(project.refusal({"--store=", "--observe"}), ContainsSubstring("--store: is empty"));
+    CHECK_THAT(project.refusal({"--config", "absent.toml"}),
+               ContainsSubstring("cannot read 'absent.toml'"));
+    CHECK_THAT(project.refusal({"--config", "."}), ContainsSubstring("cannot read '.'"));
     std::filesystem::remove(project.file("janus.toml"));
     std::filesystem::create_symlink("nowhere", project.file("janus.toml"));
-    CHECK_THAT(project.refusal(), Contains("cannot read 'janus.toml'"));
+    CHECK_THAT(project.refusal(), ContainsSubstring("cannot read 'janus.toml'"));
 }
 
 // The passwords consist of Q and Z, which no message has otherwise.
 TEST_CASE("mistakes in the configuration do not show a password", "[options]")
 {
-    auto const shows_no_password = Catch::Predicate<std::string>(
+    auto const shows_no_password = Catch::Matchers::Predicate<std::string>(
         [](std::string const& text) { return text.find_first_of("QZ") == text.npos; });
     for (char const* const config :
          {R"(store = "postgresql://ann:Q\Z@db")", R"(store = "postgresql://ann:Q"Z@db")",
           R"(store = "postgresql://ann:Q\uZ@db")", R"("postgresql://ann:QZ@db" = 1)",
           "store = 'postgresql://ann:Q'Z@db'", "log_level = 'postgresql://ann:QZ@db'"}) {
-        CHECK_THAT(Project(config).refusal(), Contains("janus.toml:1:") && shows_no_password);
+        CHECK_THAT(Project(config).refusal(),
+                   ContainsSubstring("janus.toml:1:") && shows_no_password);
     }
     for (std::string const option : {"--stor=", "--workers=", "--observe=", "--config=", "-s"}) {
         CHECK_THAT(Project("").refusal({option + "postgresql://ann:QZ@db"}), shows_no_password);
@@ -170,8 +173,8 @@ TEST_CASE("the printed configuration names the same database, without its passwo
         return settings(Project("").run({"--store", store, "--print-config"}));
     };
     CHECK_THAT(printed("postgresql://ann:a#b@/shop?password=c&host=/run"),
-               Contains("store = \"postgresql://ann@/shop?host=/run\"\n"));
-    CHECK_THAT(printed("host=db password=a"), Contains("store = \"invalid://\"\n"));
+               ContainsSubstring("store = \"postgresql://ann@/shop?host=/run\"\n"));
+    CHECK_THAT(printed("host=db password=a"), ContainsSubstring("store = \"invalid://\"\n"));
 }
 
 } // namespace configuration_test

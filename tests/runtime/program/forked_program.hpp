@@ -1,7 +1,7 @@
 #pragma once
 // Runs a Janus program in a child process and collects what it prints.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <array>
 #include <cstdio>

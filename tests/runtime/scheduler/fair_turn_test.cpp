@@ -1,6 +1,6 @@
 // Loops that let others have their turn.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "../actor/looping.hpp"
 #include "../actor/virtual_world.hpp"

@@ -1,7 +1,7 @@
 // Turns that do not end: who waits behind them goes on elsewhere, they are reported, and their
 // workers are replaced. The clock stands still but for what a test adds.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <atomic>
 #include <condition_variable>

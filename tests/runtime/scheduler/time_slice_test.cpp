@@ -1,6 +1,6 @@
 // Which turns get more rounds.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "scheduler/time_slice.hpp"
 

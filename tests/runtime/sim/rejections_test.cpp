@@ -1,6 +1,6 @@
 // What a node does with bytes that no honest node of its program would send.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "peer/frames.hpp"
 #include "sample_cluster.hpp"

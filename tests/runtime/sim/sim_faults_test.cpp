@@ -1,7 +1,7 @@
 // The faults of a simulation strike, and what the runtime promises holds all the same. And a run is
 // the same on every build: compilers, optimisation and sanitizers change nothing.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <janus/system.hpp>
 

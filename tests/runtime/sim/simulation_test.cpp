@@ -1,7 +1,7 @@
 // Simulated runs: equal seeds give equal runs, unequal ones different orders, and what goes wrong
 // is found.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <algorithm>
 #include <set>

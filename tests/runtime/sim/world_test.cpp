@@ -1,6 +1,6 @@
 // Two nodes and more in one world: what crosses between them, and what remains when one crashes.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "peer/peer.hpp"
 #include "sample_cluster.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // A PostgreSQL server of its own for one test. Where none is installed the test is skipped.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <cstdlib>
 #include <string>

@@ -9,7 +9,7 @@
 
 namespace postgresql_test {
 
-using Catch::Contains;
+using Catch::Matchers::ContainsSubstring;
 using janus::StoreStatus;
 using namespace store_calls;
 
@@ -33,7 +33,7 @@ TEST_CASE("a killed server is named as the reason, and rows keep their owner ove
     REQUIRE(commit(*store, write_of(account, 0, 1, "a")).status == StoreStatus::done);
     server.tell("kill");
     load(*store, account);
-    CHECK_THAT(load(*store, account).fault.text, Contains("Check that the server runs"));
+    CHECK_THAT(load(*store, account).fault.text, ContainsSubstring("Check that the server runs"));
     server.tell("start");
     row_after_loss(*store);
     CHECK(load(*server.open(), account).status == StoreStatus::elsewhere);
@@ -65,7 +65,7 @@ TEST_CASE("a beat that waits for ever leaves no connection behind", "[store]")
         return wait_for(result.get_future()).fault;
     };
     server.tell("sql", "ALTER TABLE janus_heartbeats ADD CHECK (pg_sleep(600) IS NOT NULL)");
-    CHECK_THAT(fault_of_beat(), Contains("has not answered"));
+    CHECK_THAT(fault_of_beat(), ContainsSubstring("has not answered"));
     std::promise<TableResult> read;
     table->exchange({}, [&](TableResult found) { read.set_value(found); });
     CHECK(wait_for(read.get_future()).fault == "");
@@ -90,7 +90,7 @@ TEST_CASE("a server that forgets the password says so, and is used again when it
                        " WHERE usename = 'ann'");
     load(*store, account);
     CHECK_THAT(load(*store, account).fault.text,
-               Contains("password authentication failed") && !Contains("secret"));
+               ContainsSubstring("password authentication failed") && !ContainsSubstring("secret"));
     server.tell("sql", "ALTER ROLE ann PASSWORD 'secret'");
     CHECK(row_after_loss(*store).bytes == "a");
 }
@@ -121,7 +121,7 @@ TEST_CASE("after a failover that forgets, nothing is written on what was lost", 
     CHECK(row_after_loss(*store).bytes == "copied");
     janus::CommitResult const refused = commit(*store, write_of(account, 2, 1, "next"));
     CHECK(refused.status == StoreStatus::conflict);
-    CHECK_THAT(refused.fault.text, Contains("has lost writes"));
+    CHECK_THAT(refused.fault.text, ContainsSubstring("has lost writes"));
     CHECK(commit(*store, write_of(account, 1, 1, "anew")).status == StoreStatus::done);
 }
 
@@ -157,7 +157,7 @@ TEST_CASE("batches look their keys up, also in tables that were nearly empty", "
             sql += ", NULL";
         }
         session.queue((sql + ')').c_str());
-        CHECK_THAT(std::string(session.run()[0].bytes(0)), !Contains("Join Filter"));
+        CHECK_THAT(std::string(session.run()[0].bytes(0)), !ContainsSubstring("Join Filter"));
     }
 }
 
@@ -178,14 +178,15 @@ TEST_CASE("a server that cannot be used is refused with the remedy", "[store]")
     PostgresqlServer const server;
     server.tell("sql", "CREATE ROLE guest LOGIN");
     CHECK_THROWS_WITH(janus::open_store(server.url() + "&user=guest", ""),
-                      Contains("Let the user"));
+                      ContainsSubstring("Let the user"));
     server.tell("sql", "ALTER ROLE janus SET synchronous_commit = off");
-    CHECK_THROWS_WITH(server.open(), Contains("loses acknowledged writes"));
+    CHECK_THROWS_WITH(server.open(), ContainsSubstring("loses acknowledged writes"));
     server.tell("sql", "UPDATE janus_format SET version = 99");
-    CHECK_THROWS_WITH(server.open(), Contains("newer Janus"));
+    CHECK_THROWS_WITH(server.open(), ContainsSubstring("newer Janus"));
     for (char const* const url : {"postgresql://ann:secret@/shop?host=/nowhere",
                                   "postgresql:///shop?host=/nowhere&password=secret"}) {
-        CHECK_THROWS_WITH(janus::open_store(url, ""), Contains("shop") && !Contains("secret"));
+        CHECK_THROWS_WITH(janus::open_store(url, ""),
+                          ContainsSubstring("shop") && !ContainsSubstring("secret"));
     }
 }
 

@@ -1,6 +1,6 @@
 // What --store names, and that no message about it shows a password.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <janus/store.hpp>
 
@@ -8,7 +8,7 @@
 
 namespace store_address_test {
 
-using Catch::Contains;
+using Catch::Matchers::ContainsSubstring;
 using janus::detail::store_kind;
 using janus::detail::store_without_passwords;
 using janus::detail::StoreKind;
@@ -22,7 +22,8 @@ TEST_CASE("a misspelt URL or a connection string is not taken for a file", "[sto
           "--serve"}) {
         CAPTURE(address);
         CHECK_THROWS_WITH(janus::open_store(address, ""),
-                          Contains("neither a file nor a URL") && !Contains("hunter"));
+                          ContainsSubstring("neither a file nor a URL") &&
+                              !ContainsSubstring("hunter"));
     }
     for (char const* const address : {"shop#1.db", "ann@home.db", "./a:b=c@d", "data/10:00.db"}) {
         CHECK(store_kind(address) == StoreKind::file);
@@ -59,9 +60,9 @@ TEST_CASE("no error of PostgreSQL's client shows a piece of a password", "[store
                                        "postgresql://%2Fnowhere/shop&password=" + password}) {
             CAPTURE(url);
             CHECK_THROWS_WITH(janus::open_store(url, ""),
-                              !Contains("hunter") && !Contains("swordfish"));
+                              !ContainsSubstring("hunter") && !ContainsSubstring("swordfish"));
             CHECK_THAT(store_without_passwords(url).value_or(""),
-                       !Contains("hunter") && !Contains("swordfish"));
+                       !ContainsSubstring("hunter") && !ContainsSubstring("swordfish"));
         }
     }
 }

@@ -1,7 +1,7 @@
 #pragma once
 // The calls of a store as functions that wait for their result.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <chrono>
 #include <future>

@@ -1,6 +1,6 @@
 // The conformance suite, continued: what every engine must do when something goes wrong.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "providers.hpp"
 #include "store_calls.hpp"

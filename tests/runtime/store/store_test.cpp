@@ -1,6 +1,6 @@
 // The conformance suite: what every engine must do, and the simulator's model of one.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <future>
 #include <memory>
@@ -183,7 +183,7 @@ TEMPLATE_TEST_CASE("a value beyond the limit is refused with the way out", "[sto
                   [&](CommitResult result) { promise.set_value(result); });
     CommitResult const refused = wait_for(promise.get_future());
     CHECK(refused.status == StoreStatus::unavailable);
-    CHECK_THAT(refused.fault.text, Catch::Contains("Split the grain"));
+    CHECK_THAT(refused.fault.text, Catch::Matchers::ContainsSubstring("Split the grain"));
     CHECK(commit(*store, write_of(key, 0, 1, "small")).status == StoreStatus::done);
 }
 

@@ -1,7 +1,7 @@
 // Supervisors agree with the reference model on random trees; `./dev sim supervision` runs more of
 // the same. And the model's own check can fail.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "model/checker.hpp"
 #include "model/scenario.hpp"

@@ -1,7 +1,7 @@
 // Processes of the operating system as supervised children. On real threads: they know no virtual
 // time. Each test waits for what the process says or for its end.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <janus/actor.hpp>
 #include <janus/os_process.hpp>

@@ -1,7 +1,7 @@
 // Corners of supervision that are easy to get wrong: who counts as ended by itself, ends during the
 // first start, pools among other children, and what a window forgets.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "../actor/virtual_world.hpp"
 #include "supervision/intensity_window.hpp"

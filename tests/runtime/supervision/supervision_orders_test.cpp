@@ -1,6 +1,6 @@
 // Orders to supervisors, shutdown limits, nesting, automatic shutdown, and children that are down.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include "../actor/virtual_world.hpp"
 #include "traced_worker.hpp"

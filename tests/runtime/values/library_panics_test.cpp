@@ -1,7 +1,7 @@
 // The library panics with a clear message for arguments that make no sense, and stays within its
 // memory whatever the program's functions do. tests/run/library_*.jan check the regular results.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <cmath>
 #include <string>

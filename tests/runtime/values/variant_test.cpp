@@ -1,6 +1,6 @@
 // Variant and Option manage the lives of their contents themselves.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <memory>
 

@@ -1,7 +1,7 @@
 #include "driver/building/warning_flags.hpp"
 #include "driver/command_line.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 using namespace janus;
 using namespace janus::driver;

@@ -4,7 +4,7 @@
 #include "driver/building/output_file.hpp"
 #include "driver/import_path.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 #include <chrono>
 #include <filesystem>
 #include <fstream>

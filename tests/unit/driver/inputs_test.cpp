@@ -2,7 +2,7 @@
 #include "driver/building/inputs.hpp"
 #include "driver/building/temporary_folder.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 #include <filesystem>
 #include <fstream>
 #include <sstream>

@@ -1,7 +1,7 @@
 #include "driver/loader.hpp"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 using namespace janus;
 using driver::Loaded;

@@ -1,6 +1,6 @@
 #include "driver/building/side_by_side.hpp"
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 using janus::driver::side_by_side;
 
