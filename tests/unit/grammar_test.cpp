@@ -7,6 +7,7 @@
 #include <tao/pegtl/debug/analyze.hpp>
 #else
 #include <tao/pegtl/contrib/analyze.hpp>
+#endif
 
 #include <string>
 

@@ -92,13 +92,11 @@ template <class Open, class Body, class Close> struct enclosed {
               template <class...> class Control>
     [[nodiscard]] static bool match(TokenInput& in)
     {
-        auto marker = in.template mark<Mode>();
+        auto guard = in.template mark<Mode>();
         auto const opening = in.token();
-        if (!Control<Open>::template match<Apply, pegtl::rewind_mode::active, Action, Control>(
-                in) ||
-            !Control<Body>::template match<Apply, pegtl::rewind_mode::active, Action, Control>(
-                in)) {
-            return marker(false);
+        if (!Control<Open>::template match<Apply, caller_rewinds, Action, Control>(in) ||
+            !Control<Body>::template match<Apply, caller_rewinds, Action, Control>(in)) {
+            return guard(false);
         }
         auto const closing = in.token();
         if (!Control<Close>::template match<Apply, pegtl::rewind_mode::required, Action, Control>(
@@ -106,7 +104,7 @@ template <class Open, class Body, class Close> struct enclosed {
             throw unclosed(in, opening);
         }
         note_layout(in, opening, closing);
-        return marker(true);
+        return guard(true);
     }
 
 private:

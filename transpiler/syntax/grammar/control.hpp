@@ -5,7 +5,9 @@
 /// How PEGTL runs the grammar: rules with a `node_kind` leave a record when they succeed.
 namespace janus::grammar {
 
-template <class Rule> struct control : pegtl::normal<Rule> {
+/// The grammar has no actions and throws its own errors, so this control calls the rules directly.
+/// `pegtl::match` would need types from the input that differ between versions of PEGTL.
+template <class Rule> struct control {
     template <pegtl::apply_mode Apply, pegtl::rewind_mode Mode, template <class...> class Action,
               template <class...> class Control>
     [[nodiscard]] static bool match(TokenInput& in)
@@ -13,15 +15,25 @@ template <class Rule> struct control : pegtl::normal<Rule> {
         if constexpr (requires { Rule::node_kind; }) {
             auto const first = in.token();
             auto const node = in.open_node();
-            if (!pegtl::match<Rule, Apply, Mode, Action, Control>(in)) {
+            if (!Rule::template match<Apply, Mode, Action, Control>(in)) {
                 in.drop_node(node);
                 return false;
             }
             in.close_node(node, Rule::node_kind, first);
             return true;
+        } else if constexpr (requires { Rule::match(in); }) {
+            return Rule::match(in);
         } else {
-            return pegtl::match<Rule, Apply, Mode, Action, Control>(in);
+            return Rule::template match<Apply, Mode, Action, Control>(in);
         }
+    }
+
+    /// Returns a guard for the current position. PEGTL 4 calls this instead of `in.mark()`.
+    template <pegtl::apply_mode, pegtl::rewind_mode Mode, template <class...> class,
+              template <class...> class>
+    static RewindGuard<Mode> guard(TokenInput& in)
+    {
+        return in.mark<Mode>();
     }
 };
 

@@ -1,27 +1,18 @@
 #pragma once
 
+#include "syntax/grammar/rewinding.hpp"
 #include "syntax/node.hpp"
 #include "syntax/repair/lost_names.hpp"
 
-#include <tao/pegtl.hpp>
-
 namespace janus::grammar {
 
+using diagnostics::Code;
 using syntax::no_token;
 using syntax::Node;
 using syntax::NodeKind;
 using syntax::SyntaxError;
 using syntax::TokenKind;
 using syntax::TokenList;
-namespace pegtl = tao::pegtl;
-using diagnostics::Code;
-
-/// Where the parse stands: the next token and how many records count. PEGTL's markers save
-/// and restore it as a whole, so backtracking forgets records without any further work.
-struct Cursor {
-    std::uint32_t token = 0;
-    std::uint32_t node = 0;
-};
 
 /// The owner of a comma: nobody yet, the list around, or the arm before it.
 enum class Commas : std::uint8_t { free, in_list, in_arm };
@@ -30,15 +21,14 @@ enum class Commas : std::uint8_t { free, in_list, in_arm };
 /// Used by one parse on one thread.
 class TokenInput {
 public:
-    using iterator_t = Cursor;
-
     TokenInput(TokenList const& list, std::string_view text)
         : list_(list), kinds_(list.kinds.data()), text_(text)
     {}
 
-    template <pegtl::rewind_mode Mode> [[nodiscard]] auto mark() noexcept
+    /// Returns a guard for the current position. PEGTL 3 calls this function by its name.
+    template <pegtl::rewind_mode Mode> RewindGuard<Mode> mark()
     {
-        return pegtl::internal::marker<Cursor, Mode>(cursor_);
+        return RewindGuard<Mode>(cursor_);
     }
 
     [[nodiscard]] TokenKind kind() const { return kinds_[cursor_.token]; }
