@@ -15,6 +15,8 @@
 #include <sys/epoll.h>
 #include <sys/resource.h>
 
+#include "program/number_option.hpp"
+
 namespace {
 
 std::int64_t microseconds()
@@ -127,12 +129,12 @@ int main(int argc, char** argv)
     std::int64_t count = 1'000, window = 0, rate = 0, seconds = 2;
     bool has_deaf = false;
     CLI::App app;
-    app.add_option("port", port)->required();
-    app.add_option("--members", count, "who read");
+    janus::detail::add_number(app, "port", port, "of the server")->required();
+    janus::detail::add_number(app, "--members", count, "who read");
     app.add_flag("--deaf", has_deaf, "one more never reads");
-    app.add_option("--window", window, "messages under way");
-    app.add_option("--rate", rate, "or else deliveries a second");
-    app.add_option("--seconds", seconds);
+    janus::detail::add_number(app, "--window", window, "messages under way");
+    janus::detail::add_number(app, "--rate", rate, "or else deliveries a second");
+    janus::detail::add_number(app, "--seconds", seconds, "how long");
     CLI11_PARSE(app, argc, argv);
 
     if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {

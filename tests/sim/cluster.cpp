@@ -5,14 +5,15 @@
 #include <CLI/CLI.hpp>
 
 #include "../runtime/cluster/workload.hpp"
+#include "program/number_option.hpp"
 
 int main(int argc, char** argv)
 {
     std::uint64_t first = 1;
     std::uint64_t seeds = 1;
     CLI::App app("Callers and grains on 3 to 7 simulated nodes, with all faults.");
-    app.add_option("--first,--seed", first);
-    app.add_option("--seeds", seeds);
+    janus::detail::add_number(app, "--first,--seed", first, "the first seed");
+    janus::detail::add_number(app, "--seeds", seeds, "how many seeds");
     CLI11_PARSE(app, argc, argv);
     int failed = 0;
     std::vector<std::string> log;

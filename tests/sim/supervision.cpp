@@ -6,6 +6,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "program/number_option.hpp"
 #include "scenario.hpp"
 
 namespace {
@@ -37,9 +38,9 @@ int main(int argc, char** argv)
     std::uint64_t first = 1;
     std::uint64_t only = 0;
     CLI::App app{"Compares supervisors with a reference model", "sim_supervision"};
-    app.add_option("--seeds", seeds, "how many seeds");
-    app.add_option("--first", first, "the first one");
-    app.add_option("--seed", only, "this one only, with its last events");
+    janus::detail::add_number(app, "--seeds", seeds, "how many seeds");
+    janus::detail::add_number(app, "--first", first, "the first one");
+    janus::detail::add_number(app, "--seed", only, "this one only, with its last events");
     CLI11_PARSE(app, argc, argv);
     if (only != 0) {
         show(only);

@@ -25,6 +25,7 @@
 #include "hands.hpp"
 #include "message/runtime.hpp"
 #include "preemptor.hpp"
+#include "program/number_option.hpp"
 #include "sim/seeded_random.hpp"
 #include "thread_sanitizer.hpp"
 
@@ -330,8 +331,8 @@ int main(int argc, char** argv)
     std::int64_t seconds = 20;
     std::uint64_t seed = 1;
     CLI::App app{"Random trouble on real threads", "soak"};
-    app.add_option("--seconds", seconds, "how long; a round takes at least two");
-    app.add_option("--seed", seed, "of the first round");
+    janus::detail::add_number(app, "--seconds", seconds, "how long; a round takes at least two");
+    janus::detail::add_number(app, "--seed", seed, "of the first round");
     CLI11_PARSE(app, argc, argv);
     try {
         return soak::run(seconds, seed);

@@ -3,8 +3,10 @@
 // version: it reads `010` as 8, and version 2.7 reads `0,5` as 5.
 
 #include <charconv>
+#include <concepts>
 #include <cstdint>
 #include <functional>
+#include <limits>
 #include <optional>
 #include <string>
 
@@ -43,6 +45,16 @@ inline CLI::Option* add_number(CLI::App& app, std::string const& name, NumberRan
                                      range.max);
         })
         ->type_name("COUNT");
+}
+
+/// Adds an option that stores a decimal number from 0 to the maximum of `Number` in `target`.
+template <std::integral Number>
+CLI::Option* add_number(CLI::App& app, std::string const& name, Number& target,
+                        std::string const& help)
+{
+    auto const assign = [&target](std::uint64_t number) { target = static_cast<Number>(number); };
+    return add_number(app, name, {0, std::numeric_limits<Number>::max()}, assign)
+        ->description(help);
 }
 
 } // namespace janus::detail
