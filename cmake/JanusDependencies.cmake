@@ -20,6 +20,7 @@ find_package(Threads REQUIRED)
 janus_require(Boost 1.81 CONFIG COMPONENTS headers
   PACKAGES "libboost-dev (libboost1.81-dev on Debian 12)" boost-devel boost)
 janus_require(SQLite3 3.40 PACKAGES libsqlite3-dev sqlite-devel sqlite)
+include(JanusSqliteTarget)
 janus_require(PostgreSQL 14 PACKAGES libpq-dev libpq-devel postgresql-libs)
 janus_require(OpenSSL 3 PACKAGES libssl-dev openssl-devel openssl)
 janus_require(ZLIB PACKAGES zlib1g-dev zlib-devel zlib)

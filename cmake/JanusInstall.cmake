@@ -62,5 +62,6 @@ install(FILES
   "${CMAKE_CURRENT_LIST_DIR}/JanusAddSources.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusCompilers.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusHostTranspiler.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/JanusSqliteTarget.cmake"
   DESTINATION "${package_dir}" COMPONENT Runtime)
 install(FILES LICENSE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT Runtime)

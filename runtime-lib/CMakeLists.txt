@@ -51,7 +51,7 @@ target_sources(janus_runtime PUBLIC
 target_include_directories(janus_runtime PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/src")
 
 # Header-only libraries that the sources alone use do not reach a consumer of the installed package.
-set(libraries OpenSSL::SSL OpenSSL::Crypto SQLite::SQLite3 ZLIB::ZLIB)
+set(libraries OpenSSL::SSL OpenSSL::Crypto SQLite3::SQLite3 ZLIB::ZLIB)
 janus_contain_fmt(janus_runtime)
 # Only its header: libpq is loaded by the programs that use it.
 target_include_directories(janus_runtime SYSTEM PRIVATE ${PostgreSQL_INCLUDE_DIRS})

@@ -63,7 +63,8 @@ if(TARGET janus_compiler)
   janus_add_test_folder(unit <semantics/analyze.hpp> janus_compiler fmt::fmt taocpp::pegtl)
 endif()
 if(TARGET janus_runtime)
-  janus_add_test_folder(runtime <janus/actor.hpp> janus_runtime fmt::fmt SQLite::SQLite3)
+  janus_add_test_folder(runtime <janus/actor.hpp> janus_runtime fmt::fmt SQLite3::SQLite3
+    OpenSSL::SSL)
 endif()
 if(TARGET runtime_tests)
   janus_compile_as_one(actors runtime/actor runtime/message runtime/scheduler runtime/task

@@ -9,4 +9,4 @@ add_executable(grains)
 janus_add_sources(grains SOURCES grains.jan)
 
 add_executable(bare_sqlite bare_sqlite.cpp)
-target_link_libraries(bare_sqlite PRIVATE SQLite::SQLite3)
+target_link_libraries(bare_sqlite PRIVATE SQLite3::SQLite3)
