@@ -89,8 +89,11 @@ Task<std::shared_ptr<Connection>> Network::dial(Destination to, Deadline deadlin
     if (certificates == nullptr) {
         co_return Connection::open(net, std::move(dialled->stream));
     }
-    auto const made = Connection::open(
-        net, secure(std::move(dialled->stream), session_with(*certificates, to.host)));
+    SSL* const session = session_with(*certificates, to.host);
+    if (session == nullptr) {
+        fail_because("TLS: the host name is not valid in a certificate; use another name");
+    }
+    auto const made = Connection::open(net, secure(std::move(dialled->stream), session));
     made->set_reader(&current_cell());
     WaitUntil greeting(deadline, [&] { return made->stream().unsent() == 0 || made->has_ended(); });
     if (bool const is_over = co_await greeting; !is_over) {

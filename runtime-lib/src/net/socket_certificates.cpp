@@ -1,6 +1,7 @@
 #include "net/socket_certificates.hpp"
 
 #include <fmt/format.h>
+#include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
@@ -16,6 +17,14 @@ TlsContext new_context()
     return made;
 }
 
+bool has_expired(X509 const* certificate)
+{
+    int days = 0;
+    int seconds = 0;
+    ASN1_TIME_diff(&days, &seconds, nullptr, X509_get0_notAfter(certificate)); // from now
+    return days < 0 || seconds < 0;
+}
+
 } // namespace
 
 std::shared_ptr<Certificates> server_certificates(std::string const& folder, Warn warn)
@@ -26,7 +35,7 @@ std::shared_ptr<Certificates> server_certificates(std::string const& folder, War
             files.refuse_without_identity(
                 fmt::format("For a trial: janusc cert test {}", files.path()));
         }
-        if (X509_cmp_current_time(X509_get0_notAfter(SSL_CTX_get0_certificate(made.get()))) < 0) {
+        if (has_expired(SSL_CTX_get0_certificate(made.get()))) {
             warn(fmt::format(
                 "the certificate in '{}' has expired, and clients will refuse it. Replace it",
                 files.path()));
@@ -65,11 +74,18 @@ std::shared_ptr<Certificates> client_certificates(std::string const& folder, War
 SSL* session_with(Certificates& certificates, std::string const& host)
 {
     SSL* const session = certificates.new_session(true);
-    if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(session), host.c_str()) != 1) {
-        SSL_set1_host(session, host.c_str());
-        SSL_ctrl(session, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
-                 const_cast<char*>(host.c_str()));
+    X509_VERIFY_PARAM* const expected = SSL_get0_param(session);
+    if (X509_VERIFY_PARAM_set1_ip_asc(expected, host.c_str()) == 1) {
+        return session;
     }
+    // A session without an expected name would accept the certificate of any host.
+    if (host.empty() || X509_VERIFY_PARAM_set1_host(expected, host.data(), host.size()) != 1) {
+        SSL_free(session);
+        ERR_clear_error();
+        return nullptr;
+    }
+    SSL_ctrl(session, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
+             const_cast<char*>(host.c_str()));
     return session;
 }
 

@@ -12,7 +12,8 @@ std::shared_ptr<Certificates> server_certificates(std::string const& folder, War
 /// the folder's authority, or the system's authorities if there is none or `folder` is "system".
 /// Throws ClusterError.
 std::shared_ptr<Certificates> client_certificates(std::string const& folder, Warn warn);
-/// Returns a client session in which the server must prove to be `host`.
+/// Returns a client session in which the server must prove to be `host`, or null if OpenSSL
+/// does not accept `host` as a name to verify.
 SSL* session_with(Certificates& certificates, std::string const& host);
 
 } // namespace janus::detail
