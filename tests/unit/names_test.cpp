@@ -86,6 +86,14 @@ TEST_CASE("a name made in front of closed scopes is none of theirs")
     CHECK(names.make("value") == "value");
 }
 
+TEST_CASE("no local variable is named with the placeholder of C++26")
+{
+    LocalNames names;
+    names.open();
+    CHECK(names.take("_") == "argument");
+    CHECK(names.take("_") == "argument_2");
+}
+
 TEST_CASE("names for temporaries come from types")
 {
     CHECK(snake_case("ChatMsg") == "chat_msg");
