@@ -46,7 +46,7 @@ cxx() { # CXX ARGUMENT...
 precompile_runtime() { # CXX
     local header="$work/${1##*/}.hpp"
     echo '#include <janus/actor.hpp>' >"$header"
-    cxx "$1" -x c++-header "$header" -o "$header.gch"
+    cxx "$1" -c -x c++-header "$header" -o "$header.gch"
 }
 
 # The functions below run in the folder of a family.

@@ -17,7 +17,8 @@ std::string precompile(Toolchain const& toolchain, fs::path const& folder)
     std::string const title = "compiling the runtime's headers, once";
     std::string const source = toolchain.include_folders.front() / "janus/precompiled.hpp";
     Words const compiler = joined({toolchain.compiler, "-w"}, toolchain.compile_flags);
-    Job header{title, joined(compiler, {"-x", "c++-header", source, "-o"})};
+    // Without -c, a clang whose configuration file has linker options would also try to link.
+    Job header{title, joined(compiler, {"-c", "-x", "c++-header", source, "-o"})};
     if (!toolchain.is_clang) {
         header.command.push_back("runtime.gch");
         return run_jobs({&header, 1}, folder);
