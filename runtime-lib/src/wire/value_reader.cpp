@@ -368,7 +368,8 @@ void ValueReader::read_actor(std::string_view body, void* value, WireType const&
 {
     if (!body.empty()) {
         ActorName name;
-        read_record(body, [&] { wire_type<ActorName>.show(&name, *this); });
+        // Calling `wire_type<ActorName>.show` in a lambda gets a false warning from g++ 16.
+        read_record(body, [&] { show_parts<ActorName>(&name, *this); });
         if (!failed()) {
             *static_cast<Address*>(value) = table_.import_actor(name, type.protocols());
         }

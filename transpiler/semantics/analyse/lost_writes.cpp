@@ -308,9 +308,11 @@ void LostWriteFinder::visit(Stmt*& slot)
             bool const is_through_view = path->has(PathStep::Kind::view);
             if (path->steps.empty())
                 copies_.erase(path->local);
-            check_writes(is_through_view ? accesses_during(assignment)
-                                         : Accesses{{{*path, Access::Kind::write}}},
-                         assignment.target->span, is_through_view);
+            Span const target = assignment.target->span;
+            if (is_through_view)
+                check_writes(accesses_during(assignment), target, true);
+            else
+                check_writes(Accesses{{{*path, Access::Kind::write}}}, target, false);
         }
         assigned_ = changed_local(*assignment.target);
     } else if (slot->kind == StmtKind::let && as<Let>(*slot).local) {
