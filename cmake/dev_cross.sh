@@ -51,20 +51,20 @@ configure_cross() {
 
 # Runs the runtime's tests and the demonstration under qemu, once with each platform layer. Only the
 # files of that layer are compiled again for the second run.
-test_arm() {
+test_arm() { # CTEST-ARGUMENT...
     local folder="$root/build/arm" status=0 fallback
     # qemu turns vfork into fork, so posix_spawn cannot report that a program is missing.
     local needs_vfork='a program that does not exist has failed to start'
     packages+=(g++-aarch64-linux-gnu qemu-user)
     set_up
-    unpack_arm_libraries || return 1
+    build dev janusc && unpack_arm_libraries || return 1
     for fallback in ON OFF; do
-        say "building build/arm with JANUS_POSIX_FALLBACK=$fallback"
+        say "configuring build/arm with JANUS_POSIX_FALLBACK=$fallback"
         configure_cross arm -DJANUS_TEST_FOLDERS=runtime -DJANUS_PRECOMPILE=ON \
             -DJANUS_POSIX_FALLBACK="$fallback" || return 1
-        quietly "$folder/build.log" ninja -C "$folder" -j "$jobs" runtime_tests demo || return 1
+        run_ninja "$folder" runtime_tests demo || return 1
         ctest --test-dir "$folder" --output-on-failure --no-tests=error -j "$jobs" \
-            --exclude-regex "$needs_vfork" || status=1
+            --exclude-regex "$needs_vfork" "$@" || status=1
         bash "$root/tests/examples/demo_output.sh" "$folder/demo-in-qemu" || status=1
     done
     return "$status"
@@ -78,14 +78,12 @@ test_macos() {
         say "(conda-forge has it: micromamba create -p build/zig -c conda-forge zig)"
         return 1
     }
-    set_up
-    unpack_arm_libraries || return 1
-    say "compiling build/macos"
+    build dev janusc && unpack_arm_libraries || return 1
     export ZIG_GLOBAL_CACHE_DIR="$folder/zig-cache" ZIG_LOCAL_CACHE_DIR="$folder/zig-cache"
     configure_cross macos -DJANUS_ZIG="$zig" -DJANUS_BUILD_TESTS=OFF || return 1
     mapfile -t objects < <(ninja -C "$folder" -t targets all |
         sed -nE 's/^((runtime-lib|transpiler|cmake|examples\/CMakeFiles\/demo).*\.o): .*/\1/p')
     ((${#objects[@]} > 0)) || fail "macos: found nothing to compile"
-    quietly "$folder/build.log" ninja -C "$folder" -j "$jobs" -k 0 "${objects[@]}" || return 1
+    run_ninja "$folder" -k 0 "${objects[@]}" || return 1
     say "macos: ${#objects[@]} translation units compile"
 }

@@ -3,12 +3,15 @@
 
 set(JANUS_TEST_FOLDERS "" CACHE STRING "The folders of tests to build; empty for all")
 set(JANUS_TEST_PREFIX "" CACHE STRING "What the names of the tests begin with")
+set(JANUS_TEST_OPTIMISED "" CACHE STRING "A regular expression for test programs to optimise")
 option(JANUS_TEST_ALL "Also the slow tests" OFF)
 
 # Optimising a test takes longer than it will ever run. The libraries and the examples are built as
 # the build type says.
 if(NOT JANUS_TEST_ALL)
-  add_compile_options(-O0 $<$<CXX_COMPILER_ID:GNU>:-ffold-simple-inlines>)
+  set(is_optimised "$<BOOL:$<FILTER:$<TARGET_PROPERTY:NAME>,INCLUDE,^(${JANUS_TEST_OPTIMISED})$>>")
+  add_compile_options("$<$<NOT:${is_optimised}>:-O0>"
+    $<$<CXX_COMPILER_ID:GNU>:-ffold-simple-inlines>)
 endif()
 
 set(folders ${JANUS_TEST_FOLDERS})

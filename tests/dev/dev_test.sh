@@ -74,3 +74,7 @@ ln -s apt-get "$tools/pacman"
 expect 2 "pacman -S --needed gcc clang" demo
 ln -s apt-get "$tools/dnf"
 expect 2 "dnf install gcc-c++ clang" demo
+
+ln -s apt-get "$tools/cmake"
+ln -s apt-get "$tools/ninja"
+expect 1 "micromamba is not installed" test newest
