@@ -91,7 +91,7 @@ TEST_CASE("no local variable is named with the placeholder of C++26")
     LocalNames names;
     names.open();
     CHECK(names.take("_") == "argument");
-    CHECK(names.take("_") == "argument_2");
+    CHECK(names.take("") == "argument_2");
 }
 
 TEST_CASE("names for temporaries come from types")

@@ -288,7 +288,7 @@ std::string LocalNames::make_in_front(std::string_view hint)
 std::string LocalNames::take_unless_taken_since(std::size_t first, std::string_view name)
 {
     // C++26 makes `_` a placeholder, and newer compilers treat it specially in C++20 too.
-    std::string const plain = spell_name(name == "_" ? "argument" : name);
+    std::string const plain = spell_name(name.empty() || name == "_" ? "argument" : name);
     std::string spelled = plain;
     // `delete_` must not become `delete__2`.
     std::string_view const plain_view = plain;
