@@ -25,8 +25,9 @@ std::atomic<std::int64_t> allocations{0};
 
 } // namespace
 
-// For the whole test program.
-void* operator new(std::size_t size)
+// These functions serve the whole test program. If g++ inlined only some of them, it would warn
+// that `free` does not match `new`.
+[[gnu::noinline]] void* operator new(std::size_t size)
 {
     allocations.fetch_add(1, std::memory_order_relaxed);
     void* const block = std::malloc(size == 0 ? 1 : size);
@@ -35,11 +36,11 @@ void* operator new(std::size_t size)
     }
     return block;
 }
-void operator delete(void* block) noexcept
+[[gnu::noinline]] void operator delete(void* block) noexcept
 {
     std::free(block);
 }
-void operator delete(void* block, std::size_t) noexcept
+[[gnu::noinline]] void operator delete(void* block, std::size_t) noexcept
 {
     std::free(block);
 }
