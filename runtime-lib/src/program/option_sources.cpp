@@ -40,6 +40,19 @@ std::string default_of(CLI::Option const& option)
     return config_type_of(option) == ConfigType::boolean ? "false" : option.get_default_str();
 }
 
+// Returns why `text` is not the value of a flag, or the empty string. CLI11 would read other text
+// as a number, by rules that depend on its version.
+std::string flag_problem(std::string const& text)
+{
+    String const word = String(text).to_ascii_uppercase();
+    for (char const* const known : {"TRUE", "FALSE", "YES", "NO", "ON", "OFF", "1", "0"}) {
+        if (word.view() == known) {
+            return {};
+        }
+    }
+    return "the value is not valid; write true or false";
+}
+
 // An empty variable counts as not set.
 std::optional<std::string> variable(std::string const& name)
 {
@@ -91,6 +104,11 @@ OptionSources::OptionSources(CLI::App& app)
            "in place of ./janus.toml")
         ->type_name("FILE");
     app.add_flag("--print-config", prints_, "show each value and where it comes from");
+    for (CLI::Option* const option : app.get_options()) {
+        if (config_type_of(*option) == ConfigType::boolean) {
+            option->check(flag_problem);
+        }
+    }
 }
 
 std::optional<std::string> OptionSources::config_path() const

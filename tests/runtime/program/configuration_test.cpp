@@ -150,6 +150,14 @@ TEST_CASE("a program does not fall back to another store than the one named", "[
     CHECK_THAT(project.refusal(), ContainsSubstring("cannot read 'janus.toml'"));
 }
 
+TEST_CASE("the value of a flag is not read as a number", "[options]")
+{
+    Project project("");
+    CHECK_THAT(project.refusal({"--observe=1,0"}), ContainsSubstring("write true or false"));
+    CHECK_THAT(settings(project.run({"--observe=On", "--print-config"})),
+               ContainsSubstring("observe = true"));
+}
+
 // The passwords consist of Q and Z, which no message has otherwise.
 TEST_CASE("mistakes in the configuration do not show a password", "[options]")
 {
