@@ -49,15 +49,19 @@ configure_newest() {
 
 # Creates the environments, puts them on the PATH, and configures both builds.
 prepare_newest() {
-    local tools="$root/build/newest-tools"
+    local tools="$root/build/newest-tools" system_gcc
     create_environment "$tools/libraries" "${newest_libraries[@]}" &&
         create_environment "$tools/programs" "${newest_programs[@]}" &&
         collect_headers "$tools" || return 1
+    # The g++ of conda-forge lacks libbacktrace, which the tests of crash reports need.
+    system_gcc="$(command -v g++)" &&
+        cp -p "$("$system_gcc" -print-file-name=libbacktrace.a)" "$tools/libraries/lib" ||
+        fail "test newest: the system's g++ and its libbacktrace.a are needed" 2
     export PATH="$tools/libraries/bin:$tools/programs/bin:$PATH"
     # The tests that configure projects of their own must find the same libraries.
     export CMAKE_PREFIX_PATH="$tools/libraries:$tools/headers"
     configure_newest newest -DCMAKE_CXX_COMPILER="$tools/libraries/bin/g++" \
-        -DCMAKE_CXX_FLAGS_RELEASE='-O2 -DNDEBUG' -DJANUS_PRECOMPILE=ON \
+        -DCMAKE_CXX_FLAGS_RELEASE='-O2 -DNDEBUG' -DJANUS_PRECOMPILE=ON -DJANUS_GCC="$system_gcc" \
         -DJANUS_QUICK_COMPILER="$tools/libraries/bin/clang++" \
         -DJANUS_TEST_PREFIX=newest/ -DJANUS_TEST_OPTIMISED='runtime_tests|run_[0-9]+' &&
         configure_newest newest-clang -DCMAKE_CXX_COMPILER="$tools/libraries/bin/clang++" \
