@@ -1,6 +1,6 @@
 // What both implementations of the platform layer promise, where Linux and POSIX differ most.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <cstdio>
 #include <future>

@@ -1,6 +1,6 @@
 // Coroutine frames are aligned to 16 bytes only, whatever their local variables ask for.
 
-#include <catch2/catch.hpp>
+#include <catch2.hpp>
 
 #include <array>
 #include <cstdint>
