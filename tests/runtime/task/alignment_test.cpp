@@ -18,22 +18,15 @@ template <class T> bool is_aligned(T const& object)
     return address % alignof(T) == 0;
 }
 
-// Remembers whether it and all the objects that it was copied from were aligned.
 struct alignas(256) Wide {
     Wide() : was_aligned(is_aligned(*this)) {}
-    Wide(Wide const& other) : was_aligned(other.was_aligned && is_aligned(*this)) {}
 
     bool was_aligned;
 };
 
-Wide make_wide()
+bool was_aligned(Wide const& object)
 {
-    return {};
-}
-
-bool take_wide(Wide copy)
-{
-    return copy.was_aligned;
+    return object.was_aligned;
 }
 
 // Each level keeps its frame while the next one runs, so that many addresses are tried.
@@ -41,15 +34,14 @@ template <std::size_t padding_size> janus::Task<bool> locals_are_aligned(int dep
 {
     std::array<char, padding_size> padding{};
     janus::i128 const number = depth;
-    // Generated code uses an `extern type` in this way, in statements without `co_await`.
-    janus::Foreign<Wide> const foreign = make_wide();
+    janus::Foreign<Wide> const foreign = std::make_unique<Wide>();
     bool inner_are_aligned = true;
     if (depth > 0) {
         janus::Task<bool> inner = locals_are_aligned<padding_size>(depth - 1);
         inner_are_aligned = co_await inner;
     }
-    bool const copy_was_aligned = take_wide(foreign);
-    co_return inner_are_aligned&& copy_was_aligned&& is_aligned(number) && is_aligned(padding);
+    bool const are_aligned = was_aligned(foreign) && is_aligned(number) && is_aligned(padding);
+    co_return (inner_are_aligned && are_aligned);
 }
 
 struct WideBody : janus::detail::Pooled {

@@ -18,7 +18,12 @@ public:
     Foreign() = default;
     template <class U>
         requires(std::is_same_v<U, T>)
-    Foreign(U&& object) : object_(std::make_shared<T>(std::move(object))) {}
+    Foreign(U&& object) : object_(std::make_shared<T>(std::move(object)))
+    {
+        // clang may keep the argument in a coroutine's frame, which is not aligned any further.
+        static_assert(alignof(U) <= 16, "return a type that is aligned to more than 16 bytes to "
+                                        "Janus in a std::unique_ptr");
+    }
     Foreign(std::unique_ptr<T> object) : object_(std::move(object)) {}
     Foreign(std::shared_ptr<T> object) : object_(std::move(object)) {}
 
