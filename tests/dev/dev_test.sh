@@ -9,7 +9,7 @@ rm -rf "$tools"
 mkdir -p "$tools"
 
 # A machine with the basic tools, but neither sudo nor our packages; apt can install nothing.
-for tool in bash cat dirname env flock grep mkdir nproc readlink sed; do
+for tool in bash cat dirname env flock grep mkdir nproc paste readlink sed; do
     ln -s "$(command -v "$tool")" "$tools/$tool"
 done
 cat >"$tools/dpkg-query" <<'TEXT'

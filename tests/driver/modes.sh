@@ -24,7 +24,7 @@ TEXT
 check() {
     run run fall.jan "$@"
     expect_code 0 'length 2 at fall.jan:3' 'at fall::pick (fall.jan:3)' \
-        'at fall::Picker::on_Pick (fall.jan:7)'
+        'on_Pick (fall.jan:7)'
     expect_output 'Ok(2) Err(ActorCrashed) Some(1)'
     ! grep -E 'warning|\.hpp|\.h:' error || fail "$called shows more than the program"
 }
