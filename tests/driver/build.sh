@@ -17,6 +17,7 @@ grain Tally(name: String) implements TallyMsg do
     end
 end
 func main() -> !void do
+    exit(3) unless "é".to_upper() == "É" // An empty container has no locales.
     println(Tally("a").ask(.Add)?)
 end
 TEXT
