@@ -50,11 +50,24 @@ void listen_to(int signal, int flags)
     ::sigaction(signal, &action, nullptr);
 }
 
+// If the program was started with a standard stream closed, the next pipe or socket would get its
+// number and receive what the program prints. Using the placeholder fails, as it did before.
+void occupy_standard_descriptors()
+{
+    for (int const fd : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
+        if (::fcntl(fd, F_GETFD) < 0 &&
+            ::open("/dev/null", fd == STDIN_FILENO ? O_WRONLY : O_RDONLY) < 0) {
+            ::open("/", O_RDONLY); // An empty container has no /dev/null.
+        }
+    }
+}
+
 } // namespace
 
 Interrupts::Interrupts(std::function<void()> told_to_end, std::function<void()> told_to_show)
     : told_to_end_(std::move(told_to_end)), told_to_show_(std::move(told_to_show))
 {
+    occupy_standard_descriptors();
     std::array<int, 2> ends{};
     if (!platform::open_pipe(ends)) {
         throw std::system_error(errno, std::generic_category(), "cannot listen for signals");

@@ -8,12 +8,14 @@
 #include <string>
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <janus/seams.hpp>
 
 #include "platform/platform.hpp"
+#include "seams/interrupts.hpp"
 #include "transport/tcp_net.hpp"
 
 namespace platform_test {
@@ -100,3 +102,17 @@ TEST_CASE_METHOD(Connection, "a port is free as soon as listening stops", "[plat
 }
 
 } // namespace platform_test
+
+TEST_CASE("the pipe for signals does not replace a closed standard stream", "[platform]")
+{
+    int const saved = ::dup(STDIN_FILENO);
+    ::close(STDIN_FILENO);
+    {
+        janus::detail::Interrupts const interrupts{[] {}, [] {}};
+        struct stat status = {};
+        CHECK(::fstat(STDIN_FILENO, &status) == 0);
+        CHECK_FALSE(S_ISFIFO(status.st_mode));
+    }
+    ::dup2(saved, STDIN_FILENO);
+    ::close(saved);
+}
