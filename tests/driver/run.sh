@@ -83,7 +83,7 @@ done
 
 # Things that cannot work say so.
 JANUS_CXX=no-such-compiler run run a.jan
-expect_code 1 'no-such-compiler'
+expect_code 1 'no-such-compiler' 'janusc doctor'
 JANUS_CXX=false run run a.jan
 expect_code 1 'error[C0003]'
 JANUS_TOOLCHAIN=/no/such/file run run a.jan

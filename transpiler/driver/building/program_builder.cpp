@@ -33,6 +33,8 @@ std::string refused(std::string const& tool, std::string const& what, std::strin
     if (std::string const header = missing_header(said); !header.empty())
         return "janusc: error[C0003]: the C++ header " + header +
                " of a `use cpp` was not found; CPLUS_INCLUDE_PATH says where else to look\n";
+    if (said.starts_with("cannot run '"))
+        return "janusc: error[C0003]: " + said + "`janusc doctor` says what this machine lacks\n";
     return "janusc: error[C0003]: '" + tool + "' failed while " + what +
            "; unless an `extern` does not match its header this is a fault of janusc\n" + said;
 }
