@@ -19,6 +19,10 @@ set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
 janus_require(Boost 1.81 CONFIG COMPONENTS headers
   PACKAGES "libboost-dev (libboost1.81-dev on Debian 12)" boost-devel boost)
+if(JANUS_BUILD_TESTS OR JANUS_BUILD_EXAMPLES)
+  janus_require(Boost 1.81 CONFIG COMPONENTS serialization PACKAGES
+    "libboost-serialization-dev (libboost-serialization1.81-dev on Debian 12)" boost-devel boost)
+endif()
 janus_require(SQLite3 3.40 PACKAGES libsqlite3-dev sqlite-devel sqlite)
 include(JanusSqliteTarget)
 janus_require(PostgreSQL 14 PACKAGES libpq-dev libpq-devel postgresql-libs)

@@ -23,16 +23,18 @@ installed_packages() {
         sed -n 's/^installed //p'
 }
 
-# Prints the first of the alternatives `a|b` that is installed or that apt offers.
+# Prints the first of the alternatives `a|b` that is installed or that apt offers. If apt has no
+# package lists yet, it prints them all.
 choose_package() { # ALTERNATIVES INSTALLED
     local name
     for name in ${1//|/ }; do
         if [[ "$1" == "$name" ]] || grep -qx -F "$name" <<<"$2" ||
             grep -qx -F "$name" < <(apt-cache pkgnames "$name" 2>/dev/null); then
-            break
+            echo "$name"
+            return
         fi
     done
-    echo "$name"
+    echo "$1"
 }
 
 # Prints the packages that are missing. With a Boost of one's own, the system's is not wanted.
@@ -82,6 +84,12 @@ as_root() {
     fi
 }
 
+# Stops if apt could not choose between alternatives, because a guess may install the wrong Boost.
+require_package_lists() { # PACKAGE...
+    [[ "$*" != *"|"* ]] ||
+        fail "apt does not know some packages. Run 'apt-get update' as root, then this command." 2
+}
+
 set_up() {
     if ! command -v dpkg-query >/dev/null; then
         if ! command -v cmake >/dev/null || ! command -v ninja >/dev/null; then
@@ -95,6 +103,7 @@ set_up() {
     ((${#missing[@]} > 0)) || return 0
     if ((EUID != 0)) && ! command -v sudo >/dev/null; then
         say "these packages are missing: ${missing[*]}"
+        require_package_lists "${missing[@]}"
         say "Neither root nor sudo is at hand. Install them as root with:"
         fail "${apt[*]} ${missing[*]}" 2
     fi
@@ -102,6 +111,7 @@ set_up() {
         say "apt-get update failed; trying with the package lists at hand"
     # Only now does apt know which of the alternatives it offers.
     mapfile -t missing < <(missing_packages)
+    require_package_lists "${missing[@]}"
     apt+=("${missing[@]}")
     say "installing with apt: ${missing[*]}"
     if ! quietly "$root/build/apt-install.log" as_root env DEBIAN_FRONTEND=noninteractive \

@@ -21,7 +21,7 @@ if(NOT folders)
 endif()
 
 # Asking for 2.13 would refuse Catch2 3, because the package accepts only its own major version.
-find_package(Catch2 CONFIG REQUIRED)
+janus_require(Catch2 CONFIG PACKAGES catch2 catch-devel catch2)
 if(Catch2_VERSION VERSION_LESS 2.13)
   message(FATAL_ERROR "The tests need Catch2 2.13 or later, but found ${Catch2_VERSION}")
 endif()

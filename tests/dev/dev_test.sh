@@ -27,7 +27,8 @@ cat >"$tools/apt-cache" <<'TEXT'
 printf '%s\n' $OFFERED
 TEXT
 chmod +x "$tools/dpkg-query" "$tools/apt-get" "$tools/apt-cache"
-export OFFERED="libboost-dev libboost1.81-dev catch2 clang clang-19"
+unversioned="libboost-dev libboost-serialization-dev catch2 clang"
+export OFFERED="$unversioned libboost1.81-dev libboost-serialization1.81-dev clang-19"
 
 expect() { # CODE TEXT ARGUMENT...
     local code="$1" text="$2" status=0 output
@@ -64,8 +65,9 @@ fi
 
 # Each release gets the packages that it offers.
 expect 2 "catch2 clang-19" demo
-OFFERED="libboost-dev libcatch2-dev catch2 clang" expect 2 " libboost-dev " demo
-OFFERED="libboost-dev libcatch2-dev catch2 clang" expect 2 " libcatch2-dev clang" demo
+OFFERED="$unversioned libcatch2-dev" expect 2 " libboost-dev " demo
+OFFERED="$unversioned libcatch2-dev" expect 2 " libcatch2-dev clang" demo
+OFFERED="" expect 2 "Run 'apt-get update' as root" demo
 
 # A system without apt gets a list.
 rm "$tools/dpkg-query"
