@@ -9,9 +9,24 @@
 #   system     a further folder of headers
 #   flag       for compiling and linking
 #   link       for linking, in order; the runtime is the first file
+#   static     like `link`, but only for `janusc build --static`
 
 # clang keeps instantiated templates in a precompiled header, g++ does not (decision 72).
 find_program(JANUS_QUICK_COMPILER clang++-19 DOC "Compiles for `janusc run`; OFF: no other one")
+
+# Sets `result` to the archives that a static OpenSSL needs, as its pkg-config file names them.
+# Debian 13's needs zstd, for example.
+function(janus_static_dependencies result)
+  cmake_path(GET OPENSSL_CRYPTO_LIBRARY PARENT_PATH folder)
+  set(line "")
+  if(EXISTS "${folder}/pkgconfig/libcrypto.pc")
+    file(STRINGS "${folder}/pkgconfig/libcrypto.pc" line REGEX "^Libs.private:")
+  endif()
+  string(REGEX MATCHALL " -l[^ ]+" libraries "${line}")
+  list(FILTER libraries EXCLUDE REGEX "^ -l(dl|pthread|atomic)$") # The compiler finds these.
+  list(TRANSFORM libraries REPLACE "^ -l(.+)" "${folder}/lib\\1.a")
+  set(${result} "${libraries}" PARENT_SCOPE)
+endfunction()
 
 # Writes one such file: `include` and `archive` say where the runtime is.
 function(janus_write_toolchain path include archive)
@@ -37,6 +52,10 @@ function(janus_write_toolchain path include archive)
   string(APPEND text "$<$<BOOL:${boost}>:\nsystem $<JOIN:${boost},\nsystem >>")
   foreach(library IN LISTS libraries)
     string(APPEND text "\nlink $<TARGET_LINKER_FILE:${library}>")
+  endforeach()
+  janus_static_dependencies(archives)
+  foreach(archive IN LISTS archives)
+    string(APPEND text "\nstatic ${archive}")
   endforeach()
   foreach(name IN LISTS JANUS_BACKTRACE_LIBRARY CMAKE_DL_LIBS)
     string(APPEND text "\nlink -l${name}")

@@ -5,7 +5,7 @@ packages=(
     g++ cmake ninja-build ccache mold gdb procps curl openssl
     "libboost1.81-dev|libboost-dev" "libboost-serialization1.81-dev|libboost-serialization-dev"
     libfmt-dev libcli11-dev libsqlite3-dev libpq-dev zlib1g-dev libssl-dev libtomlplusplus-dev
-    tao-pegtl-dev "libcatch2-dev|catch2" "clang-19|clang"
+    libzstd-dev tao-pegtl-dev "libcatch2-dev|catch2" "clang-19|clang"
 )
 sanitizer_packages=("libclang-rt-19-dev|libclang-rt-dev")
 dnf_packages=(

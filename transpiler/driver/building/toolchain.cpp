@@ -48,7 +48,8 @@ std::string hint_for(fs::path const& library)
     std::map<std::string, std::string> const packages{{"ssl", "libssl-dev"},
                                                       {"crypto", "libssl-dev"},
                                                       {"sqlite3", "libsqlite3-dev"},
-                                                      {"z", "zlib1g-dev"}};
+                                                      {"z", "zlib1g-dev"},
+                                                      {"zstd", "libzstd-dev"}};
     auto const package = packages.find(library_name(library));
     return package == packages.end()
                ? "build the runtime first (target janus_runtime)"
@@ -155,6 +156,9 @@ private:
                 toolchain.include_folders.emplace_back(folder);
         } else if (key == "link") {
             take_link(value);
+        } else if (key == "static") {
+            if (toolchain.mode == BuildMode::release_static)
+                take_link(value);
         } else {
             return false;
         }
