@@ -26,8 +26,8 @@ for source in "$here"/*.jan; do
     name=$(basename "$source" .jan)
     "$JANUS_CXX" -std=c++20 -O2 -o "$work/$name.plain" "$here/$name.cpp"
     # The build cache keeps the program.
-    XDG_CACHE_HOME="$work/cache/$name" "$janusc" run "$source" > "$work/checked.out"
-    mv "$work/cache/$name"/janus/entry/program-* "$work/$name.checked"
+    JANUS_CACHE_DIR="$work/cache/$name" "$janusc" run "$source" > "$work/checked.out"
+    mv "$work/cache/$name"/entry/program-*/program "$work/$name.checked"
     plain=1e9 checked=1e9
     for _ in 1 2 3 4 5; do
         one=$(seconds "$work/$name.plain" "$work/plain.out")
