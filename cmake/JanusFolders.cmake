@@ -69,7 +69,7 @@ endfunction()
 
 # Compiles all sources below the given folders as one file. It follows janus_compile_together(), and
 # names in unnamed namespaces have to differ throughout these folders. Each file instantiates the
-# same containers anew, so a few large files take less than half the time of one for each folder.
+# same containers again, so a few large files take less than half the time of one for each folder.
 function(janus_compile_as_one group)
   foreach(folder IN LISTS ARGN)
     janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}/${folder}")
