@@ -4,6 +4,7 @@
 
 #include "semantics/analyse/suspension_sites.hpp"
 #include "semantics/check/waiting_variants.hpp"
+#include "semantics/program/places.hpp"
 
 #include <map>
 #include <set>
@@ -173,21 +174,6 @@ void Solver::solve()
 
 namespace {
 
-/// The function an expression stands for, if it is known.
-Function const* known_function(Expr const& value)
-{
-    switch (value.kind) {
-    case ExprKind::closure:
-        return as<Closure>(value).function;
-    case ExprKind::function_reference:
-        return as<FunctionRef>(value).function;
-    case ExprKind::local:
-        return as<LocalRef>(value).local->function;
-    default:
-        return nullptr;
-    }
-}
-
 /// Passed where a plain function is declared, but calling it suspends.
 bool waits_unexpectedly(Call const& call, std::size_t at)
 {
@@ -195,7 +181,7 @@ bool waits_unexpectedly(Call const& call, std::size_t at)
     Expr const& given = *call.arguments[at];
     if (!wanted || wanted->kind != TypeKind::function || wanted->flag)
         return false;
-    Function const* function = known_function(given);
+    Function const* function = named_function(given);
     return function ? function->suspends
                     : given.type && given.type->kind == TypeKind::function && given.type->flag;
 }
@@ -353,7 +339,7 @@ void Solver::report(TakingCall const& site)
     for (std::size_t at = 0; at < call.arguments.size() && at < call.function->parameters.size();
          ++at) {
         Expr const& given = *call.arguments[at];
-        if (known_function(given) || !waits_unexpectedly(call, at))
+        if (named_function(given) || !waits_unexpectedly(call, at))
             continue;
         diagnostics_.add(Diagnostic{Code::S0012, given.span,
                                     quoted(to_string(given.type)) + " passed to " +
