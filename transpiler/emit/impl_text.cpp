@@ -36,8 +36,9 @@ std::string pointer_text(cpp::ImplMethod const& method)
         return head + "    " +
                list_text("static constexpr janus::ReturningUnit<", types,
                          fmt::format("> {}{{&{}}};", signature.name, method.target), 4);
+    // The pointer is not constexpr, because g++ 16 then warns about a lambda that calls it.
     return head + "    " +
-           list_text(fmt::format("static constexpr {} (*{})(", signature.result, signature.name),
+           list_text(fmt::format("static inline {} (*const {})(", signature.result, signature.name),
                      types, fmt::format(") = &{};", method.target), 4);
 }
 
