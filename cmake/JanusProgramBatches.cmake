@@ -29,9 +29,11 @@ function(_janus_add_program_batch label harness number)
   add_executable(${target} "${CMAKE_CURRENT_BINARY_DIR}/${target}.cpp")
   janus_own_target(${target})
   set_target_properties(${target} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
-  # g++ takes what is included for a header, whose lambdas other files would see.
+  # g++ takes what is included for a header, whose lambdas other files would see. The second
+  # option is the one that janus_add_sources() sets for the included files.
   target_compile_options(${target} PRIVATE
-    $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+    $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>
+    $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-private-field>)
   janus_add_sources(${target} SOURCES ${ARGN} NO_MAIN)
   list(TRANSFORM ARGN PREPEND "${CMAKE_CURRENT_BINARY_DIR}/${target}_janus/" OUTPUT_VARIABLE units)
   list(TRANSFORM units APPEND ".cpp")
