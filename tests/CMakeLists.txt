@@ -2,6 +2,7 @@
 # presets address, gcc and thread) names the folders it wants in JANUS_TEST_FOLDERS.
 
 set(JANUS_TEST_FOLDERS "" CACHE STRING "The folders of tests to build; empty for all")
+set(JANUS_TEST_SPEC "*" CACHE STRING "Which test cases in C++ to run, in the syntax of Catch2")
 set(JANUS_TEST_PREFIX "" CACHE STRING "What the names of the tests begin with")
 set(JANUS_TEST_OPTIMISED "" CACHE STRING "A regular expression for test programs to optimise")
 option(JANUS_TEST_ALL "Also the slow tests" OFF)
@@ -58,6 +59,7 @@ function(janus_add_test_folder folder header)
     set(timeout 1800)
   endif()
   catch_discover_tests(${folder}_tests
+    TEST_SPEC "${JANUS_TEST_SPEC}"
     TEST_PREFIX "${JANUS_TEST_PREFIX}${folder}/"
     PROPERTIES LABELS ${folder} TIMEOUT ${timeout} SKIP_REGULAR_EXPRESSION "skipped:")
 endfunction()

@@ -40,7 +40,8 @@ TEST_CASE("a killed server is named as the reason, and rows keep their owner ove
     CHECK(store->types({}).at(0).name == "t");
 }
 
-TEST_CASE("a commit that waits for a standby is unknown, and its row is not shown", "[store]")
+TEST_CASE("a commit that waits for a standby is unknown, and its row is not shown",
+          "[store][timeout]")
 {
     PostgresqlServer const server;
     server.open();
@@ -54,7 +55,7 @@ TEST_CASE("a commit that waits for a standby is unknown, and its row is not show
           StoreStatus::unavailable);
 }
 
-TEST_CASE("a beat that waits for ever leaves no connection behind", "[store]")
+TEST_CASE("a beat that waits for ever leaves no connection behind", "[store][timeout]")
 {
     using janus::detail::TableResult;
     PostgresqlServer const server;
