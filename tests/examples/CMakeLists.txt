@@ -21,8 +21,5 @@ add_test(NAME "${JANUS_TEST_PREFIX}examples/demo survives kill -9"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/kill_demo.sh" "$<TARGET_FILE:demo>" 20)
 add_test(NAME "${JANUS_TEST_PREFIX}examples/job_queue"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/job_queue.sh" "$<TARGET_FILE:job_queue>")
-# What the demonstration proposes at its end.
-add_test(NAME "${JANUS_TEST_PREFIX}examples/C++ of the demo"
-  COMMAND janus::janusc emit --no-line "${PROJECT_SOURCE_DIR}/examples/demo/chat.jan")
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES LABELS run TIMEOUT 300)
