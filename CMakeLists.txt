@@ -1,5 +1,12 @@
 cmake_minimum_required(VERSION 3.25)
-project(Janus VERSION 0.1.0 DESCRIPTION "Janus for C++: actors, grains and supervisors"
+
+# The version is written down in one place, the public header.
+set(version_header "${CMAKE_CURRENT_SOURCE_DIR}/runtime-lib/include/janus/version.hpp")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${version_header}")
+file(STRINGS "${version_header}" version_line REGEX "^inline .* version = ")
+string(REGEX MATCH "[0-9]+[.][0-9]+[.][0-9]+" janus_version "${version_line}")
+project(Janus VERSION ${janus_version}
+  DESCRIPTION "Janus for C++: actors, grains and supervisors"
   LANGUAGES CXX)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
