@@ -269,7 +269,7 @@ TEST_CASE_METHOD(Suspension, "long loops of handlers give way")
     CHECK(lengthy->suspends);
     CHECK_FALSE(brief->suspends);
     CHECK(nested->suspends);
-    CHECK(as<For>(*inner).gives_way);
+    CHECK(as<For>(*inner).may_yield);
     CHECK_FALSE(free->suspends);
     CHECK_FALSE(endless->counts_calls);
 }
@@ -286,7 +286,7 @@ TEST_CASE_METHOD(Suspension, "a loop does not give way where nothing can be susp
         program.globals.emplace_back().initial = call(caller);
         infer();
         CHECK_FALSE(looping->suspends);
-        CHECK_FALSE(as<While>(*round).gives_way);
+        CHECK_FALSE(as<While>(*round).may_yield);
     }
     SECTION("held by a plain function type")
     {
@@ -301,7 +301,7 @@ TEST_CASE_METHOD(Suspension, "a loop does not give way where nothing can be susp
     {
         infer();
         CHECK(held->suspends);
-        CHECK(as<While>(*round).gives_way);
+        CHECK(as<While>(*round).may_yield);
     }
     CHECK_FALSE(diagnostics.has_errors());
 }

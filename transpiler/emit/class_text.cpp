@@ -152,10 +152,10 @@ std::string actor_traits_text(cpp::Actor const& actor)
                 ";\n";
         if (actor.refuses_unknown)
             facts += "static constexpr janus::Unknown evolve = janus::Unknown::refuse;\n";
-        if (!actor.older_names.empty())
+        if (!actor.former_names.empty())
             facts += list_text("static constexpr std::array<std::string_view, " +
-                                   std::to_string(actor.older_names.size()) + "> older_names{",
-                               stored_names(actor, actor.older_names), "};", 4);
+                                   std::to_string(actor.former_names.size()) + "> older_names{",
+                               stored_names(actor, actor.former_names), "};", 4);
         if (!actor.durable)
             facts += "static constexpr bool durable = false;\n";
     }

@@ -135,7 +135,7 @@ struct Actor {
     std::string persist_interval_ms;
     bool refuses_unknown = false; // stored fields that this program does not know
     std::string schema;           // JSON; empty unless it is a grain that stores something
-    std::vector<std::string> older_names;
+    std::vector<std::string> former_names;
     std::string stored_name;
 };
 

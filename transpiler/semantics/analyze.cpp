@@ -96,7 +96,7 @@ void Analysis::select(ModuleScope& scope, ast::Import const& import, ModuleScope
         if (!symbol) {
             std::vector<std::string_view> names;
             target.collect_names(names);
-            scope.unfound.insert(name.text);
+            scope.poisoned_names.insert(name.text);
             Diagnostic problem{Code::S0001, name.span,
                                "module `" + module_name(target) + "` has no `" +
                                    std::string(name.text) + "`"};
@@ -346,7 +346,7 @@ std::unique_ptr<Program> Analysis::run()
     if (environment_.diagnostics.has_errors())
         return std::move(program_);
     warn_of_unread_results(environment_);
-    refuse_growing_types(*program_, environment_.diagnostics);
+    reject_growing_types(*program_, environment_.diagnostics);
     order_globals(environment_);
     find_recursive_types(*program_, environment_.diagnostics);
     check_sent_values(*program_, environment_.diagnostics);
@@ -361,7 +361,7 @@ std::unique_ptr<Program> Analysis::run()
     find_function_accesses(*program_);
     find_captures(*program_, environment_.diagnostics);
     find_indirect_accesses(*program_);
-    refuse_lost_writes(*program_, environment_.diagnostics);
+    reject_lost_writes(*program_, environment_.diagnostics);
     check_exclusivity(*program_, environment_.diagnostics);
     find_stored_objects(*program_);
     find_unchanged_state(*program_);

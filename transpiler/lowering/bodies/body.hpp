@@ -469,7 +469,7 @@ std::string case_type(ModuleContext const& module, semantics::TypeRef owner,
                       semantics::Case const& one);
 
 /// A round of the loop may end the turn.
-bool gives_way(semantics::Stmt const& loop);
+bool may_yield(semantics::Stmt const& loop);
 /// A list, or a range that `janus::indexed` takes.
 bool is_indexed(semantics::TypeRef type);
 

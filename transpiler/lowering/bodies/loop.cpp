@@ -12,10 +12,10 @@ namespace janus::lowering {
 
 using namespace semantics;
 
-bool gives_way(Stmt const& loop)
+bool may_yield(Stmt const& loop)
 {
-    return loop.kind == StmtKind::for_     ? as<For>(loop).gives_way
-           : loop.kind == StmtKind::while_ ? as<While>(loop).gives_way
+    return loop.kind == StmtKind::for_     ? as<For>(loop).may_yield
+           : loop.kind == StmtKind::while_ ? as<While>(loop).may_yield
                                            : false;
 }
 
@@ -64,7 +64,7 @@ bool has_counted_loop(Expr& body)
         }
         void visit(Stmt*& slot) override
         {
-            found = found || gives_way(*slot);
+            found = found || may_yield(*slot);
             for_each_child(*slot, *this);
         }
         bool found = false;
@@ -106,7 +106,7 @@ std::vector<cpp::Stmt> Body::loop_body(Stmt& loop, Expr& body)
     loop_stack_.push_back(&loop);
     Stmts made = into_block(body, Target{});
     loop_stack_.pop_back();
-    if (gives_way(loop) && !turn_.empty() && !is_cut_into_strips(loop))
+    if (may_yield(loop) && !turn_.empty() && !is_cut_into_strips(loop))
         made.insert(made.begin(), give_way());
     std::string const& next = loops_[&loop].next;
     if (next.empty())
@@ -253,7 +253,7 @@ cpp::Expr Body::iterated(Expr& iterable, For& loop, bool is_viewed)
     bool const is_snapshot =
         &iterable != loop.iterable && (!root_of(iterable) || is_mutable_place(iterable));
     Accesses rounds = accesses_of(*loop.body);
-    rounds.waits = rounds.waits || loop.gives_way;
+    rounds.waits = rounds.waits || loop.may_yield;
     bool const is_slice = iterable.type->kind == TypeKind::slice;
     bool const changes = ((place || is_slice) && is_changed_by(rounds, iterable)) ||
                          (place && is_snapshot && !round_of(loop));

@@ -65,7 +65,7 @@ std::optional<ListPath> steady_path(Index const& element, Computation const& rou
 
 bool Body::is_cut_into_strips(Stmt& loop) const
 {
-    return gives_way(loop) && !turn_.empty() && brief_round(loop);
+    return may_yield(loop) && !turn_.empty() && brief_round(loop);
 }
 
 Body::TightLoop Body::open_loop(Stmt& loop, std::optional<cpp::Expr> positions)

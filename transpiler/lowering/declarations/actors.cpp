@@ -297,8 +297,8 @@ private:
         if (actor_.options.persist_interval_ms)
             made_.persist_interval_ms = std::to_string(*actor_.options.persist_interval_ms);
         made_.refuses_unknown = actor_.options.refuses_unknown;
-        for (std::string_view const older : actor_.options.older_names)
-            made_.older_names.emplace_back(older);
+        for (std::string_view const older : actor_.options.former_names)
+            made_.former_names.emplace_back(older);
         static constexpr std::string_view modes[] = {"", "interval", "deactivate", "manual",
                                                      "never"};
         made_.persist = modes[static_cast<std::size_t>(actor_.options.persist)];

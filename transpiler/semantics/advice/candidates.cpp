@@ -58,7 +58,7 @@ Names callable_names(ModuleScope const& scope)
     return names;
 }
 
-bool is_called(ModuleScope const& scope, std::string_view name)
+bool is_callable_name(ModuleScope const& scope, std::string_view name)
 {
     Names const names = callable_names(scope);
     return std::find(names.begin(), names.end(), name) != names.end();
@@ -95,7 +95,7 @@ void report_no_trait(Environment& environment, ModuleScope const& scope, ast::Ty
 {
     auto const* named = ast::get_if<ast::NamedType>(&written);
     ast::Name const name = named ? named->path.back() : ast::Name{};
-    if (name && scope.has_lost(name.text))
+    if (name && scope.is_poisoned(name.text))
         return;
     bool const unknown = name && !scope.find(name.text);
     Diagnostic report{Code::S0003, written.span,

@@ -29,7 +29,7 @@ bool begins_like_type(std::string_view name);
 Names callable_names(ModuleScope const& scope);
 
 /// Whether a call of this name could be one of them; the language's own have no symbol.
-bool is_called(ModuleScope const& scope, std::string_view name);
+bool is_callable_name(ModuleScope const& scope, std::string_view name);
 
 /// Names of values. A type is meant only where the name is written like one.
 Names value_names(ModuleScope const& scope, std::string_view wanted);

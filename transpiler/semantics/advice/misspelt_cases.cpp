@@ -40,7 +40,8 @@ static std::optional<Span> hidden_value(PatternVariable const& variable)
 void warn_of_mistaken_variable(Environment& environment, PatternVariable const& variable)
 {
     Local const& local = *variable.local;
-    if (local.used || local.type->kind == TypeKind::error || variable.scope->has_lost(local.name))
+    if (local.used || local.type->kind == TypeKind::error ||
+        variable.scope->is_poisoned(local.name))
         return;
     if (std::optional<Span> const hidden = hidden_value(variable)) {
         // A `let (A, B) = …` of a module declares the names that it seems to hide.

@@ -22,7 +22,7 @@ std::optional<Diagnostic> misspelt_declaration(ast::Stmt const& statement, Modul
     if (auto const* function = ast::get_if<ast::Call>(declared))
         declared = function->callee;
     if (auto const* name = ast::get_if<ast::NameExpr>(declared))
-        scope.unfound.insert(name->name.text);
+        scope.poisoned_names.insert(name->name.text);
     if (!foreign.empty())
         return Diagnostic{Code::P0018, first->span, "`" + word + "` is not Janus"}.suggest(
             "write `" + foreign + "`", foreign);

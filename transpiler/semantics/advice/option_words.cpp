@@ -25,7 +25,7 @@ std::string option_choices(std::vector<std::string_view> const& words, std::stri
     return text;
 }
 
-std::optional<std::int64_t> written_time(ast::Expr const* value)
+std::optional<std::int64_t> literal_milliseconds(ast::Expr const* value)
 {
     struct Unit {
         std::string_view name;
@@ -43,9 +43,9 @@ std::optional<std::int64_t> written_time(ast::Expr const* value)
         factor = unit->milliseconds;
         value = member->base;
     }
-    constexpr std::uint64_t most = std::numeric_limits<std::int64_t>::max();
+    constexpr std::uint64_t max_value = std::numeric_limits<std::int64_t>::max();
     auto const* number = ast::get_if<ast::IntLiteral>(value);
-    if (!number || number->high != 0 || number->low > most / factor)
+    if (!number || number->high != 0 || number->low > max_value / factor)
         return std::nullopt;
     return static_cast<std::int64_t>(number->low * factor);
 }

@@ -20,6 +20,6 @@ std::string option_choices(std::vector<std::string_view> const& words,
 
 /// The milliseconds that `1500` or `30.seconds` say; nothing if it is no such literal, or too
 /// large.
-std::optional<std::int64_t> written_time(ast::Expr const* value);
+std::optional<std::int64_t> literal_milliseconds(ast::Expr const* value);
 
 } // namespace janus::semantics

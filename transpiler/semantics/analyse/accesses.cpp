@@ -81,7 +81,7 @@ private:
 void Recorder::add(Path const& path, Access::Kind kind)
 {
     found.places.insert({path, kind});
-    if (std::optional<Path> rest = path.behind_view())
+    if (std::optional<Path> rest = path.after_view())
         found.places.insert({std::move(*rest), kind});
     if (path.local && path.local->view_of && path.has(PathStep::Kind::view))
         add_through(*path.local->view_of, path.steps, kind);
@@ -320,10 +320,10 @@ void AccessCollector::visit(Stmt*& slot)
             for (Expr* value : defaults_in_zero(let.local->type))
                 read(*value, Access::Kind::copy);
     } else if (slot->kind == StmtKind::while_) {
-        found.waits = found.waits || as<While>(*slot).gives_way;
+        found.waits = found.waits || as<While>(*slot).may_yield;
     } else if (slot->kind == StmtKind::for_) {
         auto const& loop = as<For>(*slot);
-        found.waits = found.waits || loop.gives_way || receives(loop);
+        found.waits = found.waits || loop.may_yield || receives(loop);
         found.calls_values = found.calls_values || holds_callbacks(loop.iterable->type);
     }
     for_each_child(*slot, *this);

@@ -50,7 +50,7 @@ private:
         bool changes_self = false;
     };
     void use(Local& local);
-    void give(Call& call, std::size_t at);
+    void visit_argument(Call& call, std::size_t at);
     void visit_closure(Closure& closure);
     void visit_call(Call& call);
     void change(Local* local);
@@ -117,7 +117,7 @@ void CaptureFinder::visit_closure(Closure& closure)
 }
 
 /// A function that is passed on is kept if the callee does more than call it.
-void CaptureFinder::give(Call& call, std::size_t at)
+void CaptureFinder::visit_argument(Call& call, std::size_t at)
 {
     Expr*& argument = call.arguments[at];
     Function const& callee = *call.function;
@@ -160,7 +160,7 @@ void CaptureFinder::visit(Expr*& slot)
     case ExprKind::call: {
         auto const& call = as<Call>(*slot);
         for (std::size_t at = 0; at < call.arguments.size(); ++at)
-            give(as<Call>(*slot), at);
+            visit_argument(as<Call>(*slot), at);
         return;
     }
     default:
@@ -256,8 +256,8 @@ bool is_borrowed(Call const& call, std::size_t at)
         return false;
     TypeRef const taken = callee.parameters[at]->type;
     TypeRef const given = callee.result;
-    bool const goes_on = given && is_iterator(given);
-    return taken && taken->kind == TypeKind::function && !goes_on;
+    bool const is_lazy = given && is_iterator(given);
+    return taken && taken->kind == TypeKind::function && !is_lazy;
 }
 
 void find_captures(Program& program, diagnostics::Diagnostics& diagnostics)

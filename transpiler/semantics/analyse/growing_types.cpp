@@ -115,7 +115,7 @@ template <class Fields> void add_fields(Fields const& fields, Flows& flows)
 
 } // namespace
 
-void refuse_growing_types(Program& program, diagnostics::Diagnostics& diagnostics)
+void reject_growing_types(Program& program, diagnostics::Diagnostics& diagnostics)
 {
     Flows flows;
     for (Struct const& structure : program.structs)

@@ -7,6 +7,6 @@
 
 namespace janus::semantics {
 
-void refuse_growing_types(Program& program, diagnostics::Diagnostics& diagnostics);
+void reject_growing_types(Program& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

@@ -17,7 +17,7 @@ using diagnostics::Diagnostic;
 namespace {
 
 /// Code that runs at the same time as other code: a task, or the code that starts it.
-struct Strand {
+struct ConcurrentCode {
     Closure const* task = nullptr; // null: the code around
     Changes changes;
     bool many = false;            // started in a loop
@@ -35,9 +35,9 @@ struct Strand {
 };
 
 /// The tasks that a nursery or, outside of nurseries, a function starts itself.
-class Strands final : public ChangeCollector {
+class TaskCollector final : public ChangeCollector {
 public:
-    Strands(FunctionChanges const& functions, bool in_nursery)
+    TaskCollector(FunctionChanges const& functions, bool in_nursery)
         : ChangeCollector(functions), functions_(functions), in_nursery_(in_nursery)
     {}
 
@@ -49,7 +49,7 @@ public:
                             as<SpawnTask>(*slot).closure->kind == ExprKind::closure;
         if (starts)
             return start(as<SpawnTask>(*slot));
-        int& depth = slot->kind == ExprKind::closure ? rounds_ : inner_nurseries_;
+        int& depth = slot->kind == ExprKind::closure ? loop_depth_ : inner_nurseries_;
         bool const enters = slot->kind == ExprKind::closure || slot->kind == ExprKind::nursery;
         depth += enters ? 1 : 0;
         ChangeCollector::visit(slot);
@@ -58,21 +58,21 @@ public:
     void visit(Stmt*& slot) override
     {
         bool const loops = slot->kind == StmtKind::for_ || slot->kind == StmtKind::while_;
-        rounds_ += loops ? 1 : 0;
+        loop_depth_ += loops ? 1 : 0;
         ChangeCollector::visit(slot);
-        rounds_ -= loops ? 1 : 0;
+        loop_depth_ -= loops ? 1 : 0;
     }
     void bind(Local& local) override
     {
-        if (rounds_ > 0)
+        if (loop_depth_ > 0)
             fresh_.insert(&local);
     }
 
-    std::vector<Strand> finish()
+    std::vector<ConcurrentCode> finish()
     {
-        if (!strands_.empty())
-            strands_.push_back({nullptr, std::move(found), false, {}});
-        return std::move(strands_);
+        if (!branches_.empty())
+            branches_.push_back({nullptr, std::move(found), false, {}});
+        return std::move(branches_);
     }
 
 private:
@@ -83,20 +83,20 @@ private:
             visit(slot);
         }
         // A change before the first task began cannot be lost.
-        if (strands_.empty() && rounds_ == 0)
+        if (branches_.empty() && loop_depth_ == 0)
             found = {};
         ChangeCollector task{functions_};
         auto const& closure = as<Closure>(*spawn.closure);
         task.visit(closure.function->body);
-        strands_.push_back({&closure, std::move(task.found), rounds_ > 0, fresh_});
+        branches_.push_back({&closure, std::move(task.found), loop_depth_ > 0, fresh_});
     }
 
     FunctionChanges const& functions_;
     bool in_nursery_;
     int inner_nurseries_ = 0;
-    int rounds_ = 0;
+    int loop_depth_ = 0;
     std::set<Local const*> fresh_;
-    std::vector<Strand> strands_;
+    std::vector<ConcurrentCode> branches_;
 };
 
 /// `orders[…].count`.
@@ -154,9 +154,9 @@ public:
 
 private:
     void look_at(Expr*& code, bool in_nursery);
-    void compare(std::vector<Strand> const& strands);
+    void compare(std::vector<ConcurrentCode> const& branches);
     void note_globals(Changes const& changes);
-    void lose(WaitingUpdate const& update, std::string_view others);
+    void warn_of_update(WaitingUpdate const& update, std::string_view others);
 
     FunctionChanges functions_;
     std::set<ChangedPlace> by_actors_; // module-level variables
@@ -165,7 +165,7 @@ private:
     std::map<std::pair<std::uint32_t, std::uint32_t>, Diagnostic> lost_; // by place in the source
 };
 
-void LostUpdates::lose(WaitingUpdate const& update, std::string_view others)
+void LostUpdates::warn_of_update(WaitingUpdate const& update, std::string_view others)
 {
     std::string const name = text_of(*update.place);
     Diagnostic problem{Code::W0015, update.span,
@@ -181,15 +181,15 @@ void LostUpdates::lose(WaitingUpdate const& update, std::string_view others)
 /// which may outlive the message that started them, and `@reentrant` arms.
 void LostUpdates::visit(Actor& actor)
 {
-    std::vector<Strand> strands(1);
+    std::vector<ConcurrentCode> branches(1);
     std::set<ChangedPlace> by_reentrant;
     auto const add_tasks = [&](Expr*& code) {
-        Strands collector{functions_, false};
+        TaskCollector collector{functions_, false};
         collector.visit(code);
-        for (Strand& strand : collector.finish())
-            if (strand.task) {
-                strand.many = true;
-                strands.push_back(std::move(strand));
+        for (ConcurrentCode& branch : collector.finish())
+            if (branch.task) {
+                branch.many = true;
+                branches.push_back(std::move(branch));
             }
     };
     auto const add = [&](Expr*& code, bool reentrant) {
@@ -200,7 +200,7 @@ void LostUpdates::visit(Actor& actor)
         collector.visit(code);
         if (reentrant)
             by_reentrant.insert(collector.found.places.begin(), collector.found.places.end());
-        strands.front().changes.merge(std::move(collector.found));
+        branches.front().changes.merge(std::move(collector.found));
     };
     for (Arm& arm : actor.arms)
         add(arm.body, arm.reentrant);
@@ -211,24 +211,24 @@ void LostUpdates::visit(Actor& actor)
     for (Function* function : actor.functions)
         if (function->body)
             add_tasks(function->body);
-    compare(strands);
-    for (auto const& [where, update] : strands.front().changes.waiting) {
+    compare(branches);
+    for (auto const& [where, update] : branches.front().changes.waiting) {
         Local const* const local = where.first.local;
         bool const shared = !local || local->kind == LocalKind::state;
         if (shared && is_among(by_reentrant, where.first))
-            lose(update, "`@reentrant` arms");
+            warn_of_update(update, "`@reentrant` arms");
     }
-    for (ChangedPlace const& place : strands.front().changes.places)
+    for (ChangedPlace const& place : branches.front().changes.places)
         if (place.global)
             by_actors_.insert(place);
-    note_globals(strands.front().changes);
+    note_globals(branches.front().changes);
 }
 
 void LostUpdates::report()
 {
     for (auto const& [where, update] : of_globals_.waiting)
         if (is_among(by_actors_, where.first))
-            lose(update, "actors");
+            warn_of_update(update, "actors");
     for (auto& [place, problem] : lost_)
         diagnostics_.add(std::move(problem));
 }
@@ -242,25 +242,25 @@ void LostUpdates::note_globals(Changes const& changes)
 
 void LostUpdates::look_at(Expr*& code, bool in_nursery)
 {
-    Strands collector{functions_, in_nursery};
+    TaskCollector collector{functions_, in_nursery};
     collector.visit(code);
     compare(collector.finish());
 }
 
-void LostUpdates::compare(std::vector<Strand> const& strands)
+void LostUpdates::compare(std::vector<ConcurrentCode> const& branches)
 {
-    for (Strand const& strand : strands) {
-        for (auto const& [where, update] : strand.changes.waiting) {
+    for (ConcurrentCode const& branch : branches) {
+        for (auto const& [where, update] : branch.changes.waiting) {
             ChangedPlace const& place = where.first;
-            if (!strand.reaches(place))
+            if (!branch.reaches(place))
                 continue;
-            auto const changes_it = [&](Strand const& other) {
-                return &other != &strand && other.reaches(place) &&
+            auto const changes_it = [&](ConcurrentCode const& other) {
+                return &other != &branch && other.reaches(place) &&
                        is_among(other.changes.places, place);
             };
-            bool const many = strand.many && !strand.fresh.contains(place.local);
-            if (many || std::any_of(strands.begin(), strands.end(), changes_it))
-                lose(update, "other tasks");
+            bool const many = branch.many && !branch.fresh.contains(place.local);
+            if (many || std::any_of(branches.begin(), branches.end(), changes_it))
+                warn_of_update(update, "other tasks");
         }
     }
 }

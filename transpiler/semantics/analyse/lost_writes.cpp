@@ -370,7 +370,7 @@ void LostWriteFinder::report_unread()
 
 } // namespace
 
-void refuse_lost_writes(Program& program, diagnostics::Diagnostics& diagnostics)
+void reject_lost_writes(Program& program, diagnostics::Diagnostics& diagnostics)
 {
     LostWriteFinder finder{diagnostics};
     for_each_root(program, finder);

@@ -9,6 +9,6 @@ namespace janus::semantics {
 
 /// Reports such writes as S0004, however they are made: by assignment, by a method, or through a
 /// `&mut`, slice or `&dyn` argument. Call it once accesses and captures are known.
-void refuse_lost_writes(Program& program, diagnostics::Diagnostics& diagnostics);
+void reject_lost_writes(Program& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

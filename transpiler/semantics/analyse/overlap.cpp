@@ -14,13 +14,13 @@ namespace janus::semantics {
 namespace {
 
 /// One way in which the path of an access may meet the path of a place.
-struct Meeting {
+struct PathOverlap {
     Access::Kind kind{};
     std::size_t first = 0; // The access takes the place's steps from this one
     std::size_t end = 0;   // up to, but not including, this one.
     bool diverges = false; // It then takes a step that the place does not.
 };
-using MeetingTest = std::function<bool(Path const& place, Meeting const&)>;
+using OverlapTest = std::function<bool(Path const& place, PathOverlap const&)>;
 
 bool begins_at_view(Path const& path)
 {
@@ -53,26 +53,26 @@ bool is_same_variable(Path const& a, Path const& b)
 }
 
 /// Compares the steps of the access from `from` on with those of the place from `first` on.
-bool meets_at(Access const& access, std::size_t from, Path const& place, std::size_t first,
-              MeetingTest const& test)
+bool overlaps_at(Access const& access, std::size_t from, Path const& place, std::size_t first,
+                 OverlapTest const& test)
 {
     auto const& steps = access.path.steps;
-    Meeting meeting{access.kind, first, first};
-    for (; from < steps.size() && meeting.end < place.steps.size(); ++from, ++meeting.end) {
-        PathStep const& step = place.steps[meeting.end];
-        meeting.diverges = steps[from].field != step.field || steps[from].position != step.position;
-        if (meeting.diverges)
+    PathOverlap common{access.kind, first, first};
+    for (; from < steps.size() && common.end < place.steps.size(); ++from, ++common.end) {
+        PathStep const& step = place.steps[common.end];
+        common.diverges = steps[from].field != step.field || steps[from].position != step.position;
+        if (common.diverges)
             break;
     }
-    bool const leaves_place = !meeting.diverges && access.path.has(PathStep::Kind::view, from);
-    return !leaves_place && test(place, meeting);
+    bool const leaves_place = !common.diverges && access.path.has(PathStep::Kind::view, from);
+    return !leaves_place && test(place, common);
 }
 
-bool meets(Access const& access, Path const& place, MeetingTest const& test)
+bool overlaps(Access const& access, Path const& place, OverlapTest const& test)
 {
     Path const& path = access.path;
     if (is_same_variable(path, place))
-        return meets_at(access, 0, place, 0, test);
+        return overlaps_at(access, 0, place, 0, test);
     // What lies behind a view is also recorded as a path of its own.
     if (path.has(PathStep::Kind::view))
         return false;
@@ -80,7 +80,7 @@ bool meets(Access const& access, Path const& place, MeetingTest const& test)
     if (may_point_into(place, path)) {
         for (std::size_t at = 0; at < path.steps.size(); ++at)
             if (may_be_same(path.type_after(at), place.type) &&
-                meets_at(access, at, place, 0, test))
+                overlaps_at(access, at, place, 0, test))
                 return true;
         if (test(place, {access.kind}) &&
             may_contain(path.type_after(path.steps.size()), place.type))
@@ -89,7 +89,7 @@ bool meets(Access const& access, Path const& place, MeetingTest const& test)
     if (may_point_into(path, place)) {
         for (std::size_t at = 0; at < length; ++at)
             if (may_be_same(place.type_after(at), path.type) &&
-                meets_at(access, 0, place, at, test))
+                overlaps_at(access, 0, place, at, test))
                 return true;
         if (test(place, {access.kind, length, length}) &&
             may_contain(place.type_after(length), path.type))
@@ -98,21 +98,21 @@ bool meets(Access const& access, Path const& place, MeetingTest const& test)
     return false;
 }
 
-bool any_meets(Program const& program, Accesses const& code, Path const& place,
-               MeetingTest const& test)
+bool any_overlaps(Program const& program, Accesses const& code, Path const& place,
+                  OverlapTest const& test)
 {
-    if (std::optional<Path> const rest = place.behind_view())
-        if (any_meets(program, code, *rest, test))
+    if (std::optional<Path> const rest = place.after_view())
+        if (any_overlaps(program, code, *rest, test))
             return true;
-    auto const meets_any_of = [&](Accesses const& accesses) {
+    auto const overlaps_any_of = [&](Accesses const& accesses) {
         bool const is_state = place.local && place.local->kind > LocalKind::parameter;
         if (accesses.resets_actor && (is_state || begins_at_reference(place)) &&
             test(place, {Access::Kind::write}))
             return true;
         return std::ranges::any_of(accesses.places,
-                                   [&](Access const& one) { return meets(one, place, test); });
+                                   [&](Access const& one) { return overlaps(one, place, test); });
     };
-    if (meets_any_of(code))
+    if (overlaps_any_of(code))
         return true;
     if (!is_non_local(place) && !(place.local && place.local->has_alias))
         return false;
@@ -120,45 +120,45 @@ bool any_meets(Program const& program, Accesses const& code, Path const& place,
     if ((code.calls_values || code.waits) && !program.is_whole() &&
         (place.global || begins_at_reference(place)) && test(place, {Access::Kind::write}))
         return true;
-    return (code.waits && meets_any_of(program.during_waits)) ||
-           (code.calls_values && meets_any_of(program.of_function_values)) ||
-           (code.calls_impls && meets_any_of(program.of_impls));
+    return (code.waits && overlaps_any_of(program.during_waits)) ||
+           (code.calls_values && overlaps_any_of(program.of_function_values)) ||
+           (code.calls_impls && overlaps_any_of(program.of_impls));
 }
 
-bool any_meets_visibly(Accesses const& code, Path const& place, MeetingTest const& test)
+bool any_overlaps_visibly(Accesses const& code, Path const& place, OverlapTest const& test)
 {
     return std::ranges::any_of(code.places, [&](Access const& access) {
-        return is_same_variable(access.path, place) && meets_at(access, 0, place, 0, test);
+        return is_same_variable(access.path, place) && overlaps_at(access, 0, place, 0, test);
     });
 }
 
-bool changes_place(Path const& place, Meeting const& meeting)
+bool changes_place(Path const& place, PathOverlap const& common)
 {
     // Writing any element makes a shared collection move to storage of its own.
     bool const unshares =
-        std::any_of(place.steps.data() + meeting.first, place.steps.data() + meeting.end,
+        std::any_of(place.steps.data() + common.first, place.steps.data() + common.end,
                     [](PathStep const& step) { return step.kind == PathStep::Kind::shared; });
-    return meeting.kind == Access::Kind::write && (!meeting.diverges || unshares);
+    return common.kind == Access::Kind::write && (!common.diverges || unshares);
 }
 
-bool moves_place(Path const& place, Meeting const& meeting)
+bool moves_place(Path const& place, PathOverlap const& common)
 {
-    return meeting.kind == Access::Kind::write && !meeting.diverges &&
-           std::any_of(place.steps.begin() + static_cast<std::ptrdiff_t>(meeting.end),
+    return common.kind == Access::Kind::write && !common.diverges &&
+           std::any_of(place.steps.begin() + static_cast<std::ptrdiff_t>(common.end),
                        place.steps.end(),
                        [](PathStep const& step) { return step.kind != PathStep::Kind::fixed; });
 }
 
-bool shares_place(Path const& place, Meeting const& meeting)
+bool shares_place(Path const& place, PathOverlap const& common)
 {
-    return meeting.kind == Access::Kind::copy && !meeting.diverges &&
-           place.has(PathStep::Kind::shared, meeting.end) &&
-           !place.has(PathStep::Kind::view, meeting.end);
+    return common.kind == Access::Kind::copy && !common.diverges &&
+           place.has(PathStep::Kind::shared, common.end) &&
+           !place.has(PathStep::Kind::view, common.end);
 }
 
-bool uses_place(Path const&, Meeting const& meeting)
+bool uses_place(Path const&, PathOverlap const& common)
 {
-    return meeting.kind != Access::Kind::count && !meeting.diverges;
+    return common.kind != Access::Kind::count && !common.diverges;
 }
 
 /// Returns the expressions that C++ may yield a reference into when it evaluates this one.
@@ -204,7 +204,7 @@ std::vector<Expr const*> sources_of(Expr const& value)
 bool may_change(Program const& program, Accesses const& code, Expr const& value)
 {
     if (std::optional<Path> const path = path_of(value))
-        return any_meets(program, code, *path, changes_place);
+        return any_overlaps(program, code, *path, changes_place);
     return std::ranges::any_of(sources_of(value), [&](Expr const* source) {
         return source && may_change(program, code, *source);
     });
@@ -215,27 +215,27 @@ bool may_change_elements(Program const& program, Accesses const& code, Expr cons
     if (slice.type->kind != TypeKind::slice)
         return false;
     PathStep const element{PathStep::Kind::removable, slice.type->arguments[0]};
-    return any_meets(program, code, {nullptr, nullptr, slice.type, {element}}, changes_place);
+    return any_overlaps(program, code, {nullptr, nullptr, slice.type, {element}}, changes_place);
 }
 
 Disturbance disturbance(Program const& program, Accesses const& code, Path const& place)
 {
     if (place.is_fixed())
         return {};
-    return {any_meets(program, code, place, moves_place),
-            any_meets(program, code, place, shares_place)};
+    return {any_overlaps(program, code, place, moves_place),
+            any_overlaps(program, code, place, shares_place)};
 }
 
 Disturbance visible_disturbance(Accesses const& code, Path const& place)
 {
-    return {any_meets_visibly(code, place, moves_place),
-            any_meets_visibly(code, place, shares_place)};
+    return {any_overlaps_visibly(code, place, moves_place),
+            any_overlaps_visibly(code, place, shares_place)};
 }
 
 bool visibly_accesses(Accesses const& code, Path const& place, Access::Kind kind)
 {
-    return any_meets_visibly(code, place, [kind](Path const&, Meeting const& meeting) {
-        return meeting.kind == kind && !meeting.diverges;
+    return any_overlaps_visibly(code, place, [kind](Path const&, PathOverlap const& common) {
+        return common.kind == kind && !common.diverges;
     });
 }
 
@@ -289,7 +289,7 @@ Lending lending_of(Program const& program, Expr const& call, Expr const& argumen
         (&place != &argument && place.type->kind == TypeKind::array &&
          argument.type->kind == TypeKind::slice) ||
         (&place != &argument && has_waiting_methods(argument.type));
-    if (is_exclusive && any_meets(program, others, path, uses_place))
+    if (is_exclusive && any_overlaps(program, others, path, uses_place))
         return Lending::copied;
     if (!disturbance(program, others, path))
         return Lending::direct;

@@ -9,7 +9,7 @@ namespace janus::semantics {
 using diagnostics::Code;
 using diagnostics::Diagnostic;
 
-bool is_runtime(Function const& function, std::string_view type, std::string_view name)
+bool is_runtime_method(Function const& function, std::string_view type, std::string_view name)
 {
     return function.kind == FunctionKind::builtin && function.name.ends_with(name) &&
            function.owner && function.owner->kind == TypeKind::structure &&
@@ -85,7 +85,7 @@ public:
             for (Actor const& actor : program_.actors)
                 for (Function* function : actor.functions)
                     if (function->body && function->body->type->kind != TypeKind::void_)
-                        stays(function->body, "returned");
+                        reject_escape(function->body, "returned");
         for_each_root(program_, *this);
     }
 
@@ -97,15 +97,15 @@ public:
         if (slot->kind == ExprKind::call)
             call(as<Call>(*slot));
         if (slot->kind == ExprKind::return_ && as<Jump>(*slot).value)
-            stays(as<Jump>(*slot).value, "returned");
+            reject_escape(as<Jump>(*slot).value, "returned");
         for_each_child(*slot, *this);
     }
     void visit(Stmt*& slot) override
     {
         if (slot->kind == StmtKind::let && as<Let>(*slot).value)
-            stays(as<Let>(*slot).value, "copied");
+            reject_escape(as<Let>(*slot).value, "copied");
         if (slot->kind == StmtKind::assign)
-            stays(as<Assign>(*slot).value, "copied");
+            reject_escape(as<Assign>(*slot).value, "copied");
         for_each_child(*slot, *this);
     }
 
@@ -124,7 +124,7 @@ private:
         case Intrinsic::start_supervisor:
             for (Expr* argument : call.arguments)
                 if (argument)
-                    stays(argument, "sent", true);
+                    reject_escape(argument, "sent", true);
             return;
         default:
             return;
@@ -134,16 +134,16 @@ private:
     void call(Call& call)
     {
         Function const& function = *call.function;
-        bool const sends =
-            is_runtime(function, "Reply", "send") || is_runtime(function, "Channel", "send");
+        bool const sends = is_runtime_method(function, "Reply", "send") ||
+                           is_runtime_method(function, "Channel", "send");
         if (!sends && !(function.kind == FunctionKind::builtin && function.mutates_self))
             return;
         for (std::size_t at = 1; at < call.arguments.size(); ++at)
-            stays(call.arguments[at], sends ? "sent" : "copied", sends);
+            reject_escape(call.arguments[at], sends ? "sent" : "copied", sends);
     }
 
     /// The field itself must not be where `what` takes it. Numbers may be copied, not sent.
-    void stays(Expr* value, std::string_view what, bool numbers = false)
+    void reject_escape(Expr* value, std::string_view what, bool numbers = false)
     {
         if (exclusive_.empty())
             return;

@@ -10,7 +10,7 @@
 namespace janus::semantics {
 
 /// Whether this is that method of a type of the runtime: `Reply`, `send`.
-bool is_runtime(Function const& function, std::string_view type, std::string_view name);
+bool is_runtime_method(Function const& function, std::string_view type, std::string_view name);
 
 void check_sent_values(Program& program, diagnostics::Diagnostics& diagnostics);
 

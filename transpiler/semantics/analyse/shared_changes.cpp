@@ -36,9 +36,9 @@ public:
     void visit(Stmt*& slot) override
     {
         for_each_child(*slot, *this);
-        bool const gives_way = (slot->kind == StmtKind::for_ && as<For>(*slot).gives_way) ||
-                               (slot->kind == StmtKind::while_ && as<While>(*slot).gives_way);
-        found = found || (is_read_ && (gives_way || receives(*slot)));
+        bool const may_yield = (slot->kind == StmtKind::for_ && as<For>(*slot).may_yield) ||
+                               (slot->kind == StmtKind::while_ && as<While>(*slot).may_yield);
+        found = found || (is_read_ && (may_yield || receives(*slot)));
     }
 
     bool found = false;
@@ -75,7 +75,7 @@ bool waits_between(Assign& assign, ChangedPlace const& place)
 }
 
 /// A function that calls itself with a part of what it borrowed would never end it.
-constexpr std::size_t longest_path = 4;
+constexpr std::size_t max_field_depth = 4;
 
 /// The callee's place as the caller sees it; nothing if it is the callee's own.
 ChangedPlace seen_by_caller(ChangedPlace place, Call const& call)
@@ -91,7 +91,7 @@ ChangedPlace seen_by_caller(ChangedPlace place, Call const& call)
     ChangedPlace whole = changed_place(*call.arguments[at]);
     if (whole) {
         whole.fields.insert(whole.fields.end(), place.fields.begin(), place.fields.end());
-        whole.fields.resize(std::min(whole.fields.size(), longest_path));
+        whole.fields.resize(std::min(whole.fields.size(), max_field_depth));
     }
     return whole;
 }

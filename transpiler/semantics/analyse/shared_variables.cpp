@@ -19,7 +19,7 @@ namespace {
 
 /// Whether a value of this type may lead to variables of who made it. A type parameter does so if
 /// any type that it stands for does, and a library does not know these types.
-bool leads_elsewhere(Program& program, TypeRef type)
+bool may_alias_variables(Program& program, TypeRef type)
 {
     auto const rule = [&](ValuePart part) -> PartVerdict {
         TypeKind const kind = part.type->kind;
@@ -29,7 +29,7 @@ bool leads_elsewhere(Program& program, TypeRef type)
             (kind == TypeKind::parameter && !is_any_number(part.type) && !program.is_whole());
         for (auto [found, end] = program.type_arguments.equal_range(part.type); found != end;
              ++found)
-            leads = leads || leads_elsewhere(program, found->second);
+            leads = leads || may_alias_variables(program, found->second);
         if (leads)
             return RejectPart{};
         return is_library_type(part.type, {"ActorRef"}) ? PartVerdict{AcceptPart{}} : InspectPart{};
@@ -74,14 +74,14 @@ private:
     void decide();
     void link(Piece callee) { calls_.emplace_back(callee, here_); }
     void visit_zero(TypeRef type);
-    void give(Call& call);
+    void record_call(Call& call);
     bool is_shared(Closure const& closure) const;
     bool may_run_anywhere(Expr const& function) const;
 
     Program& program_;
     std::unordered_set<Global const*> globals_;
     std::vector<std::pair<Piece, Piece>> calls_; // callee, caller
-    std::vector<Piece> news_;                    // who uses a module's variables itself
+    std::vector<Piece> worklist_;                // who uses a module's variables itself
     std::unordered_set<Piece> users_;            // the same and all their callers
     std::vector<Closure*> closures_;
     std::vector<SpawnTask*> tasks_;
@@ -97,17 +97,17 @@ void SharedVariables::find_globals()
     for (Global& global : program_.globals) {
         MadeByCode made;
         if (!global.mutable_ && global.initial && global.type &&
-            leads_elsewhere(program_, global.type))
+            may_alias_variables(program_, global.type))
             made.visit(global.initial);
         if (global.mutable_ || made.found || (global.type && shares_storage(program_, global.type)))
             globals_.insert(&global);
     }
 }
 
-void SharedVariables::give(Call& call)
+void SharedVariables::record_call(Call& call)
 {
     if (call.function->cpp_name == "janus::http_serve" ||
-        is_runtime(*call.function, "HttpServer", "serve"))
+        is_runtime_method(*call.function, "HttpServer", "serve"))
         servers_.push_back(&call);
     for (std::size_t at = 0; at < call.arguments.size(); ++at)
         if (is_borrowed(call, at))
@@ -119,11 +119,11 @@ void SharedVariables::visit(Expr*& slot)
     switch (slot->kind) {
     case ExprKind::global:
         if (globals_.contains(as<GlobalRef>(*slot).global))
-            news_.push_back(here_);
+            worklist_.push_back(here_);
         break;
     case ExprKind::call:
         link(as<Call>(*slot).function);
-        give(as<Call>(*slot));
+        record_call(as<Call>(*slot));
         break;
     case ExprKind::function_reference:
         link(as<FunctionRef>(*slot).function);
@@ -199,14 +199,14 @@ void SharedVariables::collect()
 void SharedVariables::spread()
 {
     std::sort(calls_.begin(), calls_.end());
-    while (!news_.empty()) {
-        Piece const user = news_.back();
-        news_.pop_back();
+    while (!worklist_.empty()) {
+        Piece const user = worklist_.back();
+        worklist_.pop_back();
         if (!users_.insert(user).second)
             continue;
         auto caller = std::lower_bound(calls_.begin(), calls_.end(), std::pair{user, Piece()});
         for (; caller != calls_.end() && caller->first == user; ++caller)
-            news_.push_back(caller->second);
+            worklist_.push_back(caller->second);
     }
 }
 
@@ -233,7 +233,7 @@ bool SharedVariables::may_run_anywhere(Expr const& function) const
     return !is_shared(closure) && !closure.borrows_self &&
            std::none_of(
                closure.captures.begin(), closure.captures.end(),
-               [this](Local const* local) { return leads_elsewhere(program_, local->type); });
+               [this](Local const* local) { return may_alias_variables(program_, local->type); });
 }
 
 void SharedVariables::decide()

@@ -116,7 +116,7 @@ private:
     void visit_call(Call const& call)
     {
         Function const& callee = *call.function;
-        if (!callee.mutates_self && !is_runtime(callee, "Channel", "send") &&
+        if (!callee.mutates_self && !is_runtime_method(callee, "Channel", "send") &&
             !std::ranges::any_of(callee.parameters, &Local::reference))
             return;
         for (std::size_t at = 0; at < call.arguments.size() && at < callee.parameters.size();

@@ -20,7 +20,7 @@ namespace {
 
 bool waits(WaitSite const& site)
 {
-    return !site.gives_way && (!site.callee || site.callee->suspends);
+    return !site.may_yield && (!site.callee || site.callee->suspends);
 }
 
 /// A plain function type holds it, so it must not come to suspend.
@@ -46,16 +46,16 @@ public:
 
 private:
     void suspend(WaitUnit& unit, WaitSite const& cause);
-    void tell_callers();
+    void propagate_to_callers();
     void keep_plain(Function const* function);
     void find_plain();
-    void let_loops_give_way();
+    void let_loops_yield();
     void count(WaitUnit const& unit);
     void report(WaitUnit const& unit);
     void settle(FunctionValue const& value);
     void report(FunctionValue const& value);
-    void report(TakingCall const& site);
-    bool redirect(TakingCall const& site, WaitingVariants& variants);
+    void report(HigherOrderCall const& site);
+    bool redirect(HigherOrderCall const& site, WaitingVariants& variants);
     void explain(Diagnostic& problem, Function const* callee) const;
     TypeRef with_flag(TypeRef function_type, bool suspends);
 
@@ -64,11 +64,11 @@ private:
     diagnostics::Diagnostics& diagnostics_;
     std::multimap<Function const*, std::pair<WaitUnit*, WaitSite const*>> callers_;
     std::map<Function const*, WaitUnit const*> bodies_;
-    std::vector<Function const*> news_; // found to suspend, callers not told yet
-    std::set<Function const*> plain_;   // used where nothing can be suspended
+    std::vector<Function const*> worklist_; // found to suspend, callers not told yet
+    std::set<Function const*> plain_;       // used where nothing can be suspended
 };
 
-/// A function's callers learn of it once; a unit is entered into `news_` at most once.
+/// A function's callers learn of it once; a unit is entered into `worklist_` at most once.
 void Solver::suspend(WaitUnit& unit, WaitSite const& cause)
 {
     if (unit.cause)
@@ -78,14 +78,14 @@ void Solver::suspend(WaitUnit& unit, WaitSite const& cause)
         return;
     *unit.suspends = true;
     if (unit.function)
-        news_.push_back(unit.function);
+        worklist_.push_back(unit.function);
 }
 
-void Solver::tell_callers()
+void Solver::propagate_to_callers()
 {
-    while (!news_.empty()) {
-        Function const* function = news_.back();
-        news_.pop_back();
+    while (!worklist_.empty()) {
+        Function const* function = worklist_.back();
+        worklist_.pop_back();
         auto [begin, end] = callers_.equal_range(function);
         for (auto caller = begin; caller != end; ++caller)
             suspend(*caller->second.first, *caller->second.second);
@@ -129,17 +129,17 @@ void Solver::find_plain()
     }
 }
 
-void Solver::let_loops_give_way()
+void Solver::let_loops_yield()
 {
     for (WaitUnit& unit : sites_.units) {
         if (!unit.suspends || plain_.contains(unit.function))
             continue;
         for (WaitSite const& site : unit.sites) {
-            if (site.gives_way)
+            if (site.may_yield)
                 suspend(unit, site);
         }
     }
-    tell_callers();
+    propagate_to_callers();
     for (WaitUnit const& unit : sites_.units) {
         if (unit.cause && unit.suspends)
             count(unit);
@@ -149,10 +149,10 @@ void Solver::let_loops_give_way()
 void Solver::count(WaitUnit const& unit)
 {
     for (WaitSite const& site : unit.sites) {
-        if (site.gives_way)
-            *site.gives_way = true;
+        if (site.may_yield)
+            *site.may_yield = true;
         bool const calls = site.callee && site.callee->suspends;
-        if (calls && unit.gives_way && unit.function)
+        if (calls && unit.may_yield && unit.function)
             unit.function->counts_calls = true;
     }
 }
@@ -169,7 +169,7 @@ void Solver::solve()
                 callers_.emplace(site.callee, std::pair{&unit, &site});
         }
     }
-    tell_callers();
+    propagate_to_callers();
 }
 
 namespace {
@@ -188,7 +188,7 @@ bool waits_unexpectedly(Call const& call, std::size_t at)
 
 } // namespace
 
-bool Solver::redirect(TakingCall const& site, WaitingVariants& variants)
+bool Solver::redirect(HigherOrderCall const& site, WaitingVariants& variants)
 {
     Call& call = *site.call;
     WaitingParameters waiting(call.function->parameters.size(), false);
@@ -210,7 +210,7 @@ bool Solver::redirect(TakingCall const& site, WaitingVariants& variants)
 bool Solver::redirect(WaitingVariants& variants)
 {
     bool changed = false;
-    for (TakingCall const& site : sites_.taking_calls)
+    for (HigherOrderCall const& site : sites_.higher_order_calls)
         changed = redirect(site, variants) || changed;
     return changed;
 }
@@ -218,14 +218,14 @@ bool Solver::redirect(WaitingVariants& variants)
 void Solver::finish()
 {
     find_plain();
-    let_loops_give_way();
+    let_loops_yield();
     for (WaitUnit const& unit : sites_.units) {
         if (unit.cause && !unit.suspends)
             report(unit);
     }
     for (FunctionValue const& value : sites_.values)
         settle(value);
-    for (TakingCall const& site : sites_.taking_calls)
+    for (HigherOrderCall const& site : sites_.higher_order_calls)
         report(site);
     for (LocalRef* call : sites_.nested_calls)
         call->type = with_flag(call->type, call->local->function->suspends);
@@ -234,8 +234,8 @@ void Solver::finish()
 /// Follows the calls to the place that really waits.
 void Solver::explain(Diagnostic& problem, Function const* callee) const
 {
-    constexpr int longest_chain = 4;
-    for (int i = 0; callee && i < longest_chain; ++i) {
+    constexpr int max_chain_length = 4;
+    for (int i = 0; callee && i < max_chain_length; ++i) {
         auto body = bodies_.find(callee);
         if (body == bodies_.end() || !body->second->cause)
             return;
@@ -305,8 +305,8 @@ void Solver::report(FunctionValue const& value)
     bool closure = node.kind == ExprKind::closure;
     std::string async_type = quoted(to_string(with_flag(node.type, true)));
     std::string subject = closure ? "a closure" : quoted(value.function->name);
-    std::string place = value.taker ? subject + " passed to " + quoted(value.taker->name)
-                                    : subject + " used as a " + quoted(to_string(node.type));
+    std::string place = value.passed_to ? subject + " passed to " + quoted(value.passed_to->name)
+                                        : subject + " used as a " + quoted(to_string(node.type));
     auto body = bodies_.find(value.function);
     WaitSite const* cause = body == bodies_.end() ? nullptr : body->second->cause;
     Diagnostic problem{Code::S0012, node.span, place + " cannot wait"};
@@ -318,14 +318,14 @@ void Solver::report(FunctionValue const& value)
     } else {
         explain(problem, value.function);
     }
-    bool const kept =
-        value.taker && (value.taker->name == "on_cancel" || value.taker->name == "monitor");
+    bool const kept = value.passed_to &&
+                      (value.passed_to->name == "on_cancel" || value.passed_to->name == "monitor");
     if (kept)
         problem.suggest("do what does not wait: `try_send`, or a message to an actor");
-    else if (value.taker && !value.taker->body)
+    else if (value.passed_to && !value.passed_to->body)
         problem.suggest("write a `for` loop instead");
-    else if (value.taker)
-        problem.suggest("give the parameter of " + quoted(value.taker->name) + " the type " +
+    else if (value.passed_to)
+        problem.suggest("give the parameter of " + quoted(value.passed_to->name) + " the type " +
                         async_type);
     else
         problem.suggest("give the variable or field the type " + async_type);
@@ -333,7 +333,7 @@ void Solver::report(FunctionValue const& value)
 }
 
 /// A parameter or variable of the type `async fn` where no version of the callee expects one.
-void Solver::report(TakingCall const& site)
+void Solver::report(HigherOrderCall const& site)
 {
     Call const& call = *site.call;
     for (std::size_t at = 0; at < call.arguments.size() && at < call.function->parameters.size();

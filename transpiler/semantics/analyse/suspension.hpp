@@ -7,7 +7,7 @@
 //!
 //! Handlers, hooks, tasks, actor functions and async functions that loop for an unknown number of
 //! rounds give way to others once in a while, so they suspend as well, unless they are used where
-//! nothing can be suspended. Sets `gives_way` on their loops, `counts_calls` on functions.
+//! nothing can be suspended. Sets `may_yield` on their loops, `counts_calls` on functions.
 //!
 //! Afterwards a function value's type tells the truth: the type of a FunctionRef, of a closure and
 //! of a nested function's local has the flag `suspends` exactly if calling it may suspend.

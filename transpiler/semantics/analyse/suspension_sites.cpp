@@ -19,7 +19,7 @@ void WaitSiteCollector::collect_function(Function& function)
     WaitUnit unit;
     unit.function = &function;
     bool const of_actor = function.kind == FunctionKind::actor_method && !function.supervisor;
-    unit.gives_way =
+    unit.may_yield =
         of_actor || function.async || function.task_body || function.reductions.has_value();
     if (auto trait = trait_methods_.find(&function);
         trait != trait_methods_.end() && !trait->second->async) {
@@ -40,7 +40,7 @@ void WaitSiteCollector::collect_hook(Hook& hook)
     }
     WaitUnit unit;
     unit.suspends = &hook.suspends;
-    unit.gives_way = true;
+    unit.may_yield = true;
     collect_code(hook.body, std::move(unit));
 }
 
@@ -57,7 +57,7 @@ void WaitSiteCollector::collect_actor(Actor& actor)
     auto handler = [&](Expr*& body, bool& suspends) {
         WaitUnit unit;
         unit.suspends = &suspends;
-        unit.gives_way = true;
+        unit.may_yield = true;
         collect_code(body, std::move(unit));
     };
     for (Arm& arm : actor.arms) {

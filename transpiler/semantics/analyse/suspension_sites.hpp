@@ -17,7 +17,7 @@ struct WaitSite {
     Span span;
     std::string what;           // "`ask`"
     Function* callee = nullptr; // null: always, but for
-    bool* gives_way = nullptr;  // a counted loop, which is told here whether it gives way
+    bool* may_yield = nullptr;  // a counted loop, which is told here whether it gives way
 };
 
 /// Code that suspends as a whole or not at all.
@@ -26,7 +26,7 @@ struct WaitUnit {
     bool* suspends = nullptr;     // where the answer goes; null: it may not wait
     std::string place;            // may not wait: "a guard"
     std::string help;
-    bool gives_way = false; // a loop may end the turn
+    bool may_yield = false; // a loop may end the turn
     std::vector<WaitSite> sites;
     WaitSite const* cause = nullptr;
 };
@@ -35,14 +35,14 @@ struct WaitUnit {
 struct FunctionValue {
     Expr** slot = nullptr; // Closure, FunctionRef or LocalRef of a nested function
     Function* function = nullptr;
-    Function const* taker = nullptr; // the function it is an argument of, if it is one
-    Expr** conversion = nullptr;     // the `plain_function` conversion around it, if there is one
-    Local* owner = nullptr;          // a nested function's closure: the local that holds it
-    bool called = false;             // on the spot
+    Function const* passed_to = nullptr; // the function it is an argument of, if it is one
+    Expr** conversion = nullptr; // the `plain_function` conversion around it, if there is one
+    Local* owner = nullptr;      // a nested function's closure: the local that holds it
+    bool called = false;         // on the spot
 };
 
 /// A call that passes functions where plain ones are declared.
-struct TakingCall {
+struct HigherOrderCall {
     Call* call = nullptr;
     Module* user = nullptr; // whose code it is
 };
@@ -50,7 +50,7 @@ struct TakingCall {
 struct WaitSites {
     std::deque<WaitUnit> units;
     std::vector<FunctionValue> values;
-    std::vector<TakingCall> taking_calls;
+    std::vector<HigherOrderCall> higher_order_calls;
     /// Calls of nested functions name the local too; its type may have to change.
     std::vector<LocalRef*> nested_calls;
 };

@@ -110,7 +110,8 @@ public:
             sent(as<IntrinsicCall>(*slot));
         if (slot->kind == ExprKind::call)
             refuse_part_of_option(as<Call>(*slot));
-        if (slot->kind == ExprKind::call && is_runtime(*as<Call>(*slot).function, "Reply", "send"))
+        if (slot->kind == ExprKind::call &&
+            is_runtime_method(*as<Call>(*slot).function, "Reply", "send"))
             SentFunctions{*this}.visit(as<Call>(*slot).arguments[1]);
         for_each_child(*slot, *this);
     }
@@ -216,9 +217,9 @@ private:
     }
 
     /// An answer wakes who made the `Reply`.
-    class OthersReplies final : public Visitor {
+    class CapturedReplyCheck final : public Visitor {
     public:
-        OthersReplies(Closure const& task, diagnostics::Diagnostics& diagnostics)
+        CapturedReplyCheck(Closure const& task, diagnostics::Diagnostics& diagnostics)
             : captures_(task.captures), diagnostics_(diagnostics)
         {}
 
@@ -226,7 +227,7 @@ private:
         void visit(Expr*& slot) override
         {
             bool const waits = slot->kind == ExprKind::call &&
-                               is_runtime(*as<Call>(*slot).function, "Reply", "wait");
+                               is_runtime_method(*as<Call>(*slot).function, "Reply", "wait");
             Local const* const reply =
                 waits ? changed_local(*as<Call>(*slot).arguments[0]) : nullptr;
             if (reply && std::find(captures_.begin(), captures_.end(), reply) != captures_.end())
@@ -244,7 +245,7 @@ private:
 
     void check(Closure& closure)
     {
-        OthersReplies{closure, diagnostics_}.visit(closure.function->body);
+        CapturedReplyCheck{closure, diagnostics_}.visit(closure.function->body);
         for (Local const* local : closure.captures) {
             if (!local->shared_cell || local->name.empty() || !warned_.insert(local).second)
                 continue;

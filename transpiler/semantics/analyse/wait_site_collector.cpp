@@ -11,7 +11,7 @@ using diagnostics::quoted;
 
 namespace {
 
-constexpr std::int64_t longest_uncounted_loop = 1000;
+constexpr std::int64_t max_iterations_without_yield = 1000;
 
 std::string_view waiting_intrinsic(IntrinsicCall const& call)
 {
@@ -54,20 +54,20 @@ std::optional<std::int64_t> literal_value(Expr const* bound)
 
 /// How often `for i in 0..<10` or `for name in ["a", "b"]` goes round; nothing if it cannot be seen
 /// or is too much.
-std::optional<std::int64_t> few_rounds(For const& loop)
+std::optional<std::int64_t> constant_trip_count(For const& loop)
 {
     Expr const& iterable = *loop.iterable;
     if (iterable.kind == ExprKind::list) {
         auto const count = static_cast<std::int64_t>(as<Many>(iterable).elements.size());
-        return count > longest_uncounted_loop ? std::nullopt : std::optional(count);
+        return count > max_iterations_without_yield ? std::nullopt : std::optional(count);
     }
     if (iterable.kind != ExprKind::range)
         return std::nullopt;
     auto low = literal_value(as<RangeValue>(iterable).low);
     auto high = literal_value(as<RangeValue>(iterable).high);
     // Both are literals of the source, so the difference fits unless they are absurd.
-    if (!low || !high || *high > longest_uncounted_loop || *low < -longest_uncounted_loop ||
-        *high - *low > longest_uncounted_loop)
+    if (!low || !high || *high > max_iterations_without_yield ||
+        *low < -max_iterations_without_yield || *high - *low > max_iterations_without_yield)
         return std::nullopt;
     return std::max<std::int64_t>(*high - *low, 1);
 }
@@ -76,10 +76,10 @@ std::optional<std::int64_t> few_rounds(For const& loop)
 
 WaitSiteCollector::Region WaitSiteCollector::enter(WaitUnit unit)
 {
-    Region outer{unit_, loops_, rounds_, deferred_};
+    Region outer{unit_, loops_, iterations_, deferred_};
     unit_ = &sites_.units.emplace_back(std::move(unit));
     loops_ = 0;
-    rounds_ = 1;
+    iterations_ = 1;
     deferred_ = 0;
     return outer;
 }
@@ -88,7 +88,7 @@ void WaitSiteCollector::leave(Region outer)
 {
     unit_ = outer.unit;
     loops_ = outer.loops;
-    rounds_ = outer.rounds;
+    iterations_ = outer.iterations;
     deferred_ = outer.deferred;
 }
 
@@ -177,9 +177,9 @@ void WaitSiteCollector::visit_call(Call& call)
 {
     auto const& parameters = call.function->parameters;
     if (std::any_of(parameters.begin(), parameters.end(), takes_plain_function))
-        sites_.taking_calls.push_back({&call, module_});
+        sites_.higher_order_calls.push_back({&call, module_});
     for (Expr*& argument : call.arguments) {
-        around_.taker = call.function;
+        around_.passed_to = call.function;
         visit(argument);
     }
     add_site(call.span, quoted(call.function->name), call.function);
@@ -234,7 +234,7 @@ void WaitSiteCollector::add_value(Expr*& slot, Function* function, Surroundings 
 {
     if (function)
         sites_.values.push_back(
-            {&slot, function, around.taker, around.conversion, around.owner, around.called});
+            {&slot, function, around.passed_to, around.conversion, around.owner, around.called});
 }
 
 void WaitSiteCollector::collect_closure(Expr*& slot, Surroundings around)
@@ -279,38 +279,39 @@ void WaitSiteCollector::visit_let(Let& let)
 }
 
 /// A `defer` runs to its end.
-void WaitSiteCollector::count_rounds(Stmt const& loop, bool& gives_way)
+void WaitSiteCollector::add_yield_site(Stmt const& loop, bool& may_yield)
 {
-    if (unit_ && unit_->gives_way && deferred_ == 0)
-        unit_->sites.push_back({loop.span, "this loop", nullptr, &gives_way});
+    if (unit_ && unit_->may_yield && deferred_ == 0)
+        unit_->sites.push_back({loop.span, "this loop", nullptr, &may_yield});
 }
 
 void WaitSiteCollector::visit_while(While& loop)
 {
     ++loops_;
-    std::int64_t const outer = std::exchange(rounds_, 1);
+    std::int64_t const outer = std::exchange(iterations_, 1);
     for_each_child(loop, *this);
-    rounds_ = outer;
+    iterations_ = outer;
     --loops_;
-    count_rounds(loop, loop.gives_way);
+    add_yield_site(loop, loop.may_yield);
 }
 
 void WaitSiteCollector::visit_for(For& loop)
 {
     visit(loop.iterable);
-    std::int64_t const outer = rounds_;
-    std::int64_t const rounds = few_rounds(loop).value_or(longest_uncounted_loop + 1) * outer;
-    bool const counted = rounds > longest_uncounted_loop;
-    rounds_ = counted ? 1 : rounds;
+    std::int64_t const outer = iterations_;
+    std::int64_t const iterations =
+        constant_trip_count(loop).value_or(max_iterations_without_yield + 1) * outer;
+    bool const counted = iterations > max_iterations_without_yield;
+    iterations_ = counted ? 1 : iterations;
     ++loops_;
     visit(loop.pattern);
     visit(loop.body);
     --loops_;
-    rounds_ = outer;
+    iterations_ = outer;
     if (is_channel(loop.iterable->type))
         add_site(loop.iterable->span, "receiving from a channel");
     if (counted)
-        count_rounds(loop, loop.gives_way);
+        add_yield_site(loop, loop.may_yield);
 }
 
 } // namespace janus::semantics

@@ -27,12 +27,12 @@ private:
     struct Region {
         WaitUnit* unit;
         int loops;
-        std::int64_t rounds;
+        std::int64_t iterations;
         int deferred;
     };
     /// The place that a function value is written into.
     struct Surroundings {
-        Function const* taker = nullptr;
+        Function const* passed_to = nullptr;
         Expr** conversion = nullptr;
         Local* owner = nullptr;
         bool called = false;
@@ -54,7 +54,7 @@ private:
     void visit_spawn(SpawnTask& spawn);
     void visit_for(For& loop);
     void visit_while(While& loop);
-    void count_rounds(Stmt const& loop, bool& gives_way);
+    void add_yield_site(Stmt const& loop, bool& may_yield);
     void visit_let(Let& let);
     void collect_closure(Expr*& slot, Surroundings around);
     void add_value(Expr*& slot, Function* function, Surroundings around);
@@ -63,9 +63,9 @@ private:
     WaitUnit* unit_ = nullptr;
     Module* module_ = nullptr; // whose code is visited
     int loops_ = 0;
-    std::int64_t rounds_ = 1; // of the uncounted loops around, together
-    int deferred_ = 0;        // inside so many `defer`s
-    Surroundings around_;     // of the expression visited next
+    std::int64_t iterations_ = 1; // of the uncounted loops around, together
+    int deferred_ = 0;            // inside so many `defer`s
+    Surroundings around_;         // of the expression visited next
     std::map<Function const*, Function const*> trait_methods_; // to the trait's declaration
 };
 

@@ -51,17 +51,18 @@ private:
     Actor& actor_;
 };
 
-constexpr std::uint64_t largest_count = 0xffff'ffff;
+constexpr std::uint64_t max_annotation_count = 0xffff'ffff;
 
 std::optional<std::int64_t> positive_number(Environment& environment, ast::Expr const* value,
-                                            Span span, std::uint64_t most = 0x7fff'ffff'ffff'ffff)
+                                            Span span,
+                                            std::uint64_t max_value = 0x7fff'ffff'ffff'ffff)
 {
     auto const* number = ast::get_if<ast::IntLiteral>(value);
-    if (number && !number->high && number->low > 0 && number->low <= most)
+    if (number && !number->high && number->low > 0 && number->low <= max_value)
         return static_cast<std::int64_t>(number->low);
     environment.report(Code::S2001, value ? value->span : span,
-                       number && (number->high || number->low > most)
-                           ? "this must be at most " + std::to_string(most)
+                       number && (number->high || number->low > max_value)
+                           ? "this must be at most " + std::to_string(max_value)
                            : "this must be an integer literal greater than zero");
     return std::nullopt;
 }
@@ -76,7 +77,7 @@ void AnnotationReader::wrong(ast::Annotation const& annotation, std::string help
 /// `30000` or `30.seconds`.
 std::optional<std::int64_t> AnnotationReader::positive_time(ast::Expr const* value, Span span)
 {
-    std::optional<std::int64_t> const time = written_time(value);
+    std::optional<std::int64_t> const time = literal_milliseconds(value);
     return time && *time > 0 ? time : positive_number(environment_, value, span);
 }
 
@@ -118,8 +119,8 @@ void AnnotationReader::mailbox(ast::Annotation const& annotation)
         return wrong(annotation, "write `@mailbox(capacity: 100, bytes: 65536, policy: .reject)`");
     for (ast::Argument const& argument : annotation.arguments) {
         if (argument.name.text == "capacity")
-            made.capacity =
-                positive_number(environment_, argument.value, annotation.span, largest_count);
+            made.capacity = positive_number(environment_, argument.value, annotation.span,
+                                            max_annotation_count);
         else if (argument.name.text == "bytes")
             made.bytes = positive_number(environment_, argument.value, annotation.span);
         else if (argument.name.text == "policy") {
@@ -202,7 +203,7 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
     } else if (name == "name") {
         actor_.options.stored_name = annotation_text(&annotation);
     } else {
-        actor_.options.older_names.push_back(annotation_text(&annotation));
+        actor_.options.former_names.push_back(annotation_text(&annotation));
     }
 }
 
@@ -306,7 +307,7 @@ std::optional<std::int64_t> read_reductions(Environment& environment,
         (!annotation.arguments[0].name || annotation.arguments[0].name.text == "limit");
     if (one)
         return positive_number(environment, annotation.arguments[0].value, annotation.span,
-                               largest_count);
+                               max_annotation_count);
     environment.report(
         Diagnostic{Code::S2001, annotation.span, "`@reductions` is not understood"}.suggest(
             "write `@reductions(limit: 500)`"));

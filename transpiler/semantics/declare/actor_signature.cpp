@@ -264,7 +264,7 @@ void ActorSignature::check_traits()
 {
     for (TypeRef const trait : traits_) {
         Substitution const arguments = trait_arguments(trait);
-        auto const said = [&](TypeRef type) {
+        auto const substituted = [&](TypeRef type) {
             return type ? substitute(environment_.types, type, arguments) : nullptr;
         };
         for (Function const* wanted : trait->trait->methods)
@@ -275,9 +275,10 @@ void ActorSignature::check_traits()
                     wanted->parameters.empty() || !wanted->parameters[0]->self ? 0 : 1;
                 bool fits = own->parameters.size() + skip == wanted->parameters.size();
                 for (std::size_t at = 0; fits && at < own->parameters.size(); ++at)
-                    fits = own->parameters[at]->type == said(wanted->parameters[at + skip]->type);
-                fits = fits &&
-                       (!own->result || !wanted->result || own->result == said(wanted->result));
+                    fits = own->parameters[at]->type ==
+                           substituted(wanted->parameters[at + skip]->type);
+                fits = fits && (!own->result || !wanted->result ||
+                                own->result == substituted(wanted->result));
                 if (!fits)
                     environment_.report(Diagnostic{Code::S2001, own->span,
                                                    "`" + std::string(own->name) +

@@ -12,8 +12,8 @@ namespace {
 using Number = std::optional<std::int64_t>;
 
 /// An array lives where its variable lives, often on a stack.
-constexpr std::int64_t largest_size = 1 << 20;
-constexpr int deepest = 32;
+constexpr std::int64_t max_array_size = 1 << 20;
+constexpr int max_size_depth = 32;
 
 class SizeReader {
 public:
@@ -45,8 +45,8 @@ Number combine(ast::BinaryOp op, std::int64_t left, std::int64_t right)
     case ast::BinaryOp::divide:
         return right <= 0 ? Number{} : left / right;
     case ast::BinaryOp::shift_left:
-        return left < 0 || right < 0 || right > 40 || left > largest_size ? Number{}
-                                                                          : left << right;
+        return left < 0 || right < 0 || right > 40 || left > max_array_size ? Number{}
+                                                                            : left << right;
     default:
         return {};
     }
@@ -91,7 +91,7 @@ Number SizeReader::combined(ast::Binary const& operation, int depth)
 
 Number SizeReader::read(ast::Expr const* value, int depth)
 {
-    if (depth > deepest)
+    if (depth > max_size_depth)
         return {};
     if (auto const* literal = ast::get_if<ast::IntLiteral>(value))
         return literal->too_large || literal->high || literal->low >> 62
@@ -118,7 +118,7 @@ ast::Name unknown_name(TypeContext const& context, ast::Expr const& size)
 
 void report_unknown(Environment& environment, ModuleScope const& scope, ast::Name name)
 {
-    if (scope.has_lost(name.text))
+    if (scope.is_poisoned(name.text))
         return;
     Diagnostic problem{Code::S0001, name.span,
                        "undefined identifier `" + std::string(name.text) + "`"};
@@ -140,7 +140,7 @@ std::optional<std::uint64_t> array_size(Environment& environment, TypeContext co
     if (size.kind == ast::ExprKind::error)
         return {};
     Number const number = SizeReader{environment, context}.read(&size);
-    if (number && *number >= 0 && *number <= largest_size)
+    if (number && *number >= 0 && *number <= max_array_size)
         return static_cast<std::uint64_t>(*number);
     if (number)
         environment.report(Diagnostic{

@@ -126,7 +126,7 @@ void Declarer::enter(Entity const& entity, Symbol symbol)
         environment_.report(Diagnostic{Code::S0008, entity.span,
                                        "`" + std::string(entity.name) + "` is declared twice"}
                                 .at(earlier.span, "first declared here"));
-        scope_.unfound.insert(entity.name); // either may be meant
+        scope_.poisoned_names.insert(entity.name); // either may be meant
         return;
     }
     scope_.names.emplace(entity.name, symbol);
@@ -332,10 +332,10 @@ void Declarer::global(ast::Stmt const& syntax, ast::Name name, bool mutable_, bo
 /// The name of a test's function: its title in letters that a name may have.
 std::string test_name(std::string_view title)
 {
-    constexpr std::size_t longest = 48;
+    constexpr std::size_t max_length = 48;
     std::string name = "test";
     bool gap = true;
-    for (char const letter : title.substr(0, longest)) {
+    for (char const letter : title.substr(0, max_length)) {
         bool const fits = (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
                           (letter >= '0' && letter <= '9');
         if (fits && gap)
@@ -461,7 +461,7 @@ ModuleScope& inner_scope(Environment& environment, ModuleScope& around)
     inner.prelude = around.prelude;
     inner.parent = &around;
     inner.profile = around.profile;
-    inner.fluid = around.fluid;
+    inner.lenient_profile = around.lenient_profile;
     return inner;
 }
 

@@ -207,7 +207,7 @@ void SignatureResolver::variants(Declared<Variants, ast::Variants> const& declar
     std::erase_if(made.cases, [&](Case const& case_) { return !names.insert(case_.name).second; });
     if (!made.payload_free)
         check_stored_names(environment_, stored_names(made.cases));
-    if (made.cases.empty() && !declared.scope->has_lost(made.name))
+    if (made.cases.empty() && !declared.scope->is_poisoned(made.name))
         environment_.report(Code::P0010, made.span.empty() ? made.declaration : made.span,
                             "`" + std::string(made.name) + "` declares no case");
 }
@@ -366,7 +366,7 @@ void SignatureResolver::impl(Declared<Impl, ast::Impl> const& declared)
                 .suggest("write a function: `func name[T: Trait](value: T)` is called "
                          "`value.name()` too"));
         for (ast::Function const* method : declared.syntax->methods)
-            declared.scope->unfound.insert(method->name.text);
+            declared.scope->poisoned_names.insert(method->name.text);
         return;
     }
     context.self = made.type;

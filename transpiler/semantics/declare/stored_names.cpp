@@ -10,7 +10,7 @@ namespace janus::semantics {
 
 namespace {
 
-constexpr std::uint32_t largest_tag = 0x1FFF'FFFF;
+constexpr std::uint32_t max_stored_tag = 0x1FFF'FFFF;
 
 /// The runtime's codec reckons the same.
 std::uint32_t tag_of(StoredName const& one)
@@ -21,7 +21,7 @@ std::uint32_t tag_of(StoredName const& one)
     std::uint32_t hash = 2166136261u;
     for (char const byte : key)
         hash = (hash ^ static_cast<unsigned char>(byte)) * 16777619u;
-    std::uint32_t const tag = (hash ^ (hash >> 29)) & largest_tag;
+    std::uint32_t const tag = (hash ^ (hash >> 29)) & max_stored_tag;
     return tag == 0 ? 1 : tag;
 }
 
@@ -33,14 +33,14 @@ std::string_view one_name(Environment& environment, ast::Annotation const& annot
             return text;
     } else if (annotation.arguments.size() == 1) {
         auto const* number = ast::get_if<ast::IntLiteral>(annotation.arguments[0].value);
-        if (number && !number->high && number->low > 0 && number->low <= largest_tag)
+        if (number && !number->high && number->low > 0 && number->low <= max_stored_tag)
             return environment.keep("#" + std::to_string(number->low));
     }
     bool const tag = annotation.name.text == "tag";
     environment.report(
         Diagnostic{Code::S2001, annotation.span,
                    "`@" + std::string(annotation.name.text) + "` is not understood"}
-            .suggest(tag ? "write `@tag(7)`, a number up to " + std::to_string(largest_tag)
+            .suggest(tag ? "write `@tag(7)`, a number up to " + std::to_string(max_stored_tag)
                          : "write `@was(\"old_name\")`"));
     return {};
 }

@@ -58,7 +58,7 @@ TypeRef TypeReader::read_dyn(ast::DynType const& type)
             environment_.report(
                 Diagnostic{Code::S2001, path.back().span, "`" + name + "` is not a trait"}.suggest(
                     "`&dyn` is for traits; write `" + name + "`"));
-        else if (!context_.scope->has_lost(name))
+        else if (!context_.scope->is_poisoned(name))
             environment_.report(Code::S0003, path.back().span, "undefined trait `" + name + "`");
         return environment_.error_type();
     }

@@ -406,7 +406,7 @@ TypeRef TypeReader::unknown(std::string_view name, Span span, std::string help)
     if (name == "Any")
         return beyond_profile("dynamic typing", Profile::script, span,
                               "make it a type parameter, a `&dyn Trait` or an `enum`");
-    if (context_.scope->has_lost(name))
+    if (context_.scope->is_poisoned(name))
         return environment_.error_type();
     std::vector<std::string_view> candidates;
     context_.scope->collect_names(candidates);

@@ -6,7 +6,7 @@ namespace janus::semantics {
 
 namespace {
 
-constexpr std::size_t misspelt = 2; // edits
+constexpr std::size_t max_typo_distance = 2; // edits
 
 /// Something the program declares is called nearly the same, or is a case of this name.
 bool may_mean_another(Environment const& environment, ModuleScope const& scope,
@@ -16,7 +16,7 @@ bool may_mean_another(Environment const& environment, ModuleScope const& scope,
     scope.collect_names(names);
     auto const near = [&](std::string_view known) {
         Symbol const symbol = scope.find(known);
-        return edit_distance(known, name) <= misspelt && symbol.is_type() &&
+        return edit_distance(known, name) <= max_typo_distance && symbol.is_type() &&
                !(symbol.structure && symbol.structure->implied) && !scope.prelude->find_own(known);
     };
     auto const has_case = [name](Variants const& variants) {

@@ -32,7 +32,7 @@ Function const* own_operation(Environment const& environment, TypeRef type, Trai
 namespace {
 
 /// The module that declares the type; null if none of the program does.
-Module const* home(TypeRef type)
+Module const* declaring_module(TypeRef type)
 {
     if (type->kind == TypeKind::structure)
         return type->structure->module;
@@ -60,7 +60,7 @@ std::string missing_impl(Environment const& environment, TypeRef type, Trait con
         return "return `a < b`, or `compare(a, b)`";
     if (type->kind == TypeKind::parameter)
         return "write `[" + name + ": " + std::string(trait->name) + "]` where it is declared";
-    if (!home(type))
+    if (!declaring_module(type))
         return {};
     if (trait == environment.builtins.ord)
         return "write `impl Ord for " + name + "` with `func compare(self, other: " + name +
@@ -85,7 +85,7 @@ bool check_built_in_impl(Environment& environment, Impl const& impl, Module cons
             "declare a trait of your own with what it must be able to do"));
         return false;
     }
-    bool const own = impl.type->kind == TypeKind::unique || home(impl.type);
+    bool const own = impl.type->kind == TypeKind::unique || declaring_module(impl.type);
     if (!own) {
         environment.report(
             Diagnostic{Code::S0008, span,
@@ -94,7 +94,7 @@ bool check_built_in_impl(Environment& environment, Impl const& impl, Module cons
                 .suggest("declare a type of your own: `type Name = unique " + type + "`"));
         return false;
     }
-    if (home(impl.type) && home(impl.type) != module) {
+    if (declaring_module(impl.type) && declaring_module(impl.type) != module) {
         environment.report(
             Diagnostic{Code::S0008, span,
                        "`" + trait + "` of `" + type +

@@ -60,8 +60,8 @@ private:
     {
         while (written.starts_with(':'))
             written.remove_prefix(1);
-        scope_.fluid = written.ends_with('!');
-        if (scope_.fluid)
+        scope_.lenient_profile = written.ends_with('!');
+        if (scope_.lenient_profile)
             written.remove_suffix(1);
         std::vector<std::string_view> names;
         for (auto const& [name, profile] : spellings) {
@@ -175,7 +175,7 @@ void need_profile(Environment& environment, ModuleScope const& scope, Profile wa
         Code::S0100, span,
         std::string(feature) + " requires `:" + level +
             "` profile or higher (current: `:" + std::string(name_of(scope.profile)) + "`)"};
-    if (scope.fluid)
+    if (scope.lenient_profile)
         problem.severity = diagnostics::Severity::warning;
     environment.report(
         problem.suggest("upgrade to `:" + level + "` to use " + std::string(feature)));

@@ -94,12 +94,12 @@ Symbol ModuleScope::find_before(std::string_view name, std::string_view member) 
     return found.kind == SymbolKind::module ? find(name) : found;
 }
 
-bool ModuleScope::has_lost(std::string_view name) const
+bool ModuleScope::is_poisoned(std::string_view name) const
 {
     if (parent)
-        return parent->has_lost(name);
+        return parent->is_poisoned(name);
     auto const in = [&](ModuleScope const& scope) {
-        return scope.lacks_import || scope.unfound.contains(name) ||
+        return scope.lacks_import || scope.poisoned_names.contains(name) ||
                (scope.lost && scope.lost->contains(name));
     };
     auto const any_of = [&](std::vector<ModuleScope*> const& scopes) {

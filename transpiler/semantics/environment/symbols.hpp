@@ -75,12 +75,13 @@ struct ModuleScope {
     mutable std::unordered_set<void const*> used_imports;
     ModuleScope* prelude = nullptr;
     Profile profile = Profile::cluster;
-    bool fluid = false;               // `:cluster!`: what the profile lacks is a warning
+    bool lenient_profile = false;     // `:cluster!`: what the profile lacks is a warning
     std::vector<Span> beyond_profile; // declarations it lacks: what is in them goes without saying
     ModuleScope* parent = nullptr;    // of a namespace: what is around it
     bool uses_visibility = false;     // some declaration says pub or export
     std::unordered_set<std::string_view> const* lost = nullptr; // declared in broken syntax
-    std::unordered_set<std::string_view> unfound; // chosen by `use` from a module that lacks them
+    std::unordered_set<std::string_view>
+        poisoned_names; // chosen by `use` from a module that lacks them
     std::unordered_map<std::string_view, Span> rebound; // by a script: where it binds it again
     bool lacks_import = false; // a module that was not found could have declared any name
 
@@ -90,7 +91,7 @@ struct ModuleScope {
     /// `name` in `name.member`: the module of that name if it has such a member.
     Symbol find_before(std::string_view name, std::string_view member) const;
     /// The name would be known if its declaration could be read; nobody complains about it then.
-    bool has_lost(std::string_view name) const;
+    bool is_poisoned(std::string_view name) const;
     /// Every name that could be meant, for "did you mean".
     void collect_names(std::vector<std::string_view>& names) const;
 };

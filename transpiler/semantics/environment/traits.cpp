@@ -58,7 +58,7 @@ bool matches(TypeRef pattern, TypeRef type)
     return true;
 }
 
-bool is_called(Function const& method, std::string_view name)
+bool has_name(Function const& method, std::string_view name)
 {
     return name.empty() || method.name == name;
 }
@@ -69,8 +69,7 @@ void methods_of_trait(Trait const& trait, std::string_view name, std::vector<Fun
     if (is_built_in(trait))
         return;
     for (Function* method : trait.methods)
-        if (is_called(*method, name) &&
-            std::find(found.begin(), found.end(), method) == found.end())
+        if (has_name(*method, name) && std::find(found.begin(), found.end(), method) == found.end())
             found.push_back(method);
     for (TypeRef const super : trait.supertraits)
         methods_of_trait(*super->trait, name, found);
@@ -295,7 +294,7 @@ bool types_overlap(TypeRef first, TypeRef second)
 }
 
 /// Without the methods of `Box[String]` for a `Box[i64]`, if others are left.
-static void keep_those_of(TypeRef type, std::vector<Function*>& methods)
+static void keep_applicable(TypeRef type, std::vector<Function*>& methods)
 {
     auto const fits = [type](Function const* method) {
         bool const written = method->kind == FunctionKind::method && method->owner &&
@@ -335,7 +334,7 @@ std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::s
     case TypeKind::slice:
         // Those that leave its length alone.
         for (Function* method : environment.builtins.list->methods)
-            if (is_called(*method, name) && keeps_length(*method))
+            if (has_name(*method, name) && keeps_length(*method))
                 found.push_back(method);
         break;
     case TypeKind::option:
@@ -359,11 +358,11 @@ std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::s
     }
     if (all)
         for (Function* method : *all)
-            if (is_called(*method, name))
+            if (has_name(*method, name))
                 found.push_back(method);
     auto add = [&](std::vector<Function*> const& others) {
         for (Function* method : others)
-            if (is_called(*method, name))
+            if (has_name(*method, name))
                 found.push_back(method);
     };
     if (auto others = environment.other_methods.find(type);
@@ -374,7 +373,7 @@ std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::s
         if (pattern != type && pattern->kind != TypeKind::parameter && matches(pattern, type))
             add(others);
     bool const has_list_methods = type->kind == TypeKind::array || type->kind == TypeKind::slice;
-    keep_those_of(has_list_methods ? environment.list(type->arguments[0]) : type, found);
+    keep_applicable(has_list_methods ? environment.list(type->arguments[0]) : type, found);
     if (!name.empty())
         prefer_own(found);
     return found;

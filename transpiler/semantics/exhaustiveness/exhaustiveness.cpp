@@ -9,7 +9,7 @@ namespace janus::semantics {
 
 namespace {
 
-constexpr std::size_t shown_witnesses = 5;
+constexpr std::size_t max_shown_witnesses = 5;
 /// Deciding is exponential in the worst case. Past this many steps a match counts as incomplete
 /// and its arms as reachable; a thousand arms of literals need a few thousand.
 constexpr int step_limit = 20'000;
@@ -28,7 +28,7 @@ Row replace_first(Row const& row, Row first)
 /// A row for every alternative of an `a | b` in the first column.
 void expand(Row const& row, std::vector<Row>& rows)
 {
-    Pattern const* first = essence(row[0]);
+    Pattern const* first = strip_bindings(row[0]);
     if (!first || first->kind != PatternKind::either) {
         rows.push_back(replace_first(row, {first}));
         return;
@@ -150,7 +150,7 @@ Case const* whole_case(Pattern const* pattern)
         return nullptr;
     auto const& made = as<CasePattern>(*pattern);
     bool const whole = std::all_of(made.elements.begin(), made.elements.end(),
-                                   [](Pattern const* element) { return !essence(element); });
+                                   [](Pattern const* element) { return !strip_bindings(element); });
     return whole ? made.case_ : nullptr;
 }
 
@@ -158,12 +158,12 @@ Case const* whole_case(Pattern const* pattern)
 /// takes a case of which no arm before it takes anything.
 bool clearly_reached(std::vector<Row> const& before, Pattern const* pattern)
 {
-    Pattern const* const wanted = essence(pattern);
+    Pattern const* const wanted = strip_bindings(pattern);
     Case const* const case_ = whole_case(wanted);
     if (!case_)
         return !wanted && before.empty();
     return std::all_of(before.begin(), before.end(), [&](Row const& row) {
-        Pattern const* other = essence(row[0]);
+        Pattern const* other = strip_bindings(row[0]);
         return other && other->kind == PatternKind::case_ && as<CasePattern>(*other).case_ != case_;
     });
 }
@@ -173,7 +173,7 @@ bool clearly_complete(TypeRef scrutinee, std::vector<Row> const& rows)
 {
     std::vector<Case const*> cases;
     for (Row const& row : rows) {
-        Pattern const* pattern = essence(row[0]);
+        Pattern const* pattern = strip_bindings(row[0]);
         if (!pattern)
             return true;
         if (Case const* case_ = whole_case(pattern);
@@ -187,13 +187,13 @@ bool clearly_complete(TypeRef scrutinee, std::vector<Row> const& rows)
 
 } // namespace
 
-bool mistaken(Pattern const& pattern)
+bool has_pattern_error(Pattern const& pattern)
 {
     if (pattern.type->kind == TypeKind::error)
         return true;
     if (pattern.kind == PatternKind::binding) {
         Pattern const* const inner = as<BindingPattern>(pattern).inner;
-        return inner && mistaken(*inner);
+        return inner && has_pattern_error(*inner);
     }
     bool const holds = pattern.kind == PatternKind::either || pattern.kind == PatternKind::tuple ||
                        pattern.kind == PatternKind::some || pattern.kind == PatternKind::ok ||
@@ -202,7 +202,7 @@ bool mistaken(Pattern const& pattern)
         return false;
     auto const& parts = as<ManyPattern>(pattern).elements;
     return std::any_of(parts.begin(), parts.end(),
-                       [](Pattern const* part) { return mistaken(*part); });
+                       [](Pattern const* part) { return has_pattern_error(*part); });
 }
 
 Coverage check_coverage(TypeRef scrutinee, std::vector<ArmPattern> const& arms)
@@ -219,10 +219,10 @@ Coverage check_coverage(TypeRef scrutinee, std::vector<ArmPattern> const& arms)
     }
     if (clearly_complete(scrutinee, certain))
         return coverage;
-    auto missing = WitnessSearch{scrutinee}.run(certain, {nullptr}, shown_witnesses + 1);
+    auto missing = WitnessSearch{scrutinee}.run(certain, {nullptr}, max_shown_witnesses + 1);
     for (Witness const& witness : missing)
         coverage.missing.push_back(witness[0]);
-    if (coverage.missing.size() > shown_witnesses)
+    if (coverage.missing.size() > max_shown_witnesses)
         coverage.missing.back() = "…";
     return coverage;
 }

@@ -37,7 +37,7 @@ struct Coverage {
 };
 
 /// The pattern was refused: what it would have matched nobody knows.
-bool mistaken(Pattern const& pattern);
+bool has_pattern_error(Pattern const& pattern);
 
 /// `scrutinee` is what all patterns are matched against; for a `receive`, the protocol.
 Coverage check_coverage(TypeRef scrutinee, std::vector<ArmPattern> const& arms);

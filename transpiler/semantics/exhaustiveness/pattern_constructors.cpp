@@ -14,8 +14,8 @@ using Column = std::vector<Pattern const*>;
 
 std::vector<Constructor> split_ordinals(TypeRef type, Column const& column)
 {
-    SortableInteger last = largest(type);
-    std::set<SortableInteger> starts{smallest(type)};
+    SortableInteger last = max_ordinal(type);
+    std::set<SortableInteger> starts{min_ordinal(type)};
     for (Pattern const* pattern : column) {
         auto interval = interval_of(type, *pattern);
         if (!interval || interval->empty)
@@ -160,7 +160,7 @@ bool list_covers(ListPattern const& list, Constructor const& constructor)
 
 } // namespace
 
-Pattern const* essence(Pattern const* pattern)
+Pattern const* strip_bindings(Pattern const* pattern)
 {
     while (pattern && pattern->kind == PatternKind::binding)
         pattern = as<BindingPattern>(*pattern).inner;

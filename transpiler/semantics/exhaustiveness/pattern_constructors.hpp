@@ -38,13 +38,13 @@ struct Constructor {
 };
 
 /// The pattern that decides: bindings and their like taken off. Null: matches everything.
-Pattern const* essence(Pattern const* pattern);
+Pattern const* strip_bindings(Pattern const* pattern);
 
 /// Whether it depends on something not known when compiling (or not worth modelling), so that it
 /// must count as "anything, perhaps".
 bool is_opaque(Pattern const& pattern);
 
-/// All constructors of a type, fine enough for the patterns given (all of them `essence`s).
+/// All constructors of a type, fine enough for the patterns given (all of them `strip_bindings`s).
 std::vector<Constructor> split(TypeRef type, std::vector<Pattern const*> const& column);
 
 /// Whether the pattern takes values of that constructor.

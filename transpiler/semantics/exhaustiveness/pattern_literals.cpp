@@ -51,14 +51,14 @@ bool is_ordinal(TypeRef type)
     return is_integer(type) || type->kind == TypeKind::character;
 }
 
-SortableInteger smallest(TypeRef type)
+SortableInteger min_ordinal(TypeRef type)
 {
     if (!is_signed_integer(type))
         return 0;
     return bit(127) - bit(integer_bits(type) - 1);
 }
 
-SortableInteger largest(TypeRef type)
+SortableInteger max_ordinal(TypeRef type)
 {
     if (type->kind == TypeKind::character)
         return 0x10FFFF;

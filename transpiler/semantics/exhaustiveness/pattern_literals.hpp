@@ -17,8 +17,8 @@ __extension__ typedef unsigned __int128 SortableInteger;
 TypeRef matched_type(TypeRef type);
 
 bool is_ordinal(TypeRef type);
-SortableInteger smallest(TypeRef ordinal_type);
-SortableInteger largest(TypeRef ordinal_type);
+SortableInteger min_ordinal(TypeRef ordinal_type);
+SortableInteger max_ordinal(TypeRef ordinal_type);
 
 /// Integers, characters and booleans; null for others.
 std::optional<SortableInteger> ordinal(TypeRef type, Expr const* value);

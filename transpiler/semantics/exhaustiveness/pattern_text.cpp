@@ -64,7 +64,7 @@ std::string number_text(TypeRef type, SortableInteger value)
 /// Stretches that reach the end of the type need a wildcard, so that is what they print as.
 std::string interval_text(TypeRef type, Constructor const& interval)
 {
-    if (interval.low == smallest(type) || interval.high == largest(type))
+    if (interval.low == min_ordinal(type) || interval.high == max_ordinal(type))
         return "_";
     if (type->kind == TypeKind::character) {
         bool plain = interval.low == interval.high && interval.low > ' ' && interval.low < 0x7F;

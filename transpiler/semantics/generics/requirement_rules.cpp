@@ -139,7 +139,7 @@ public:
 
     void operator()(need::Printable const& need)
     {
-        if (std::string wrong = wrong_format(need.format, type_); !wrong.empty())
+        if (std::string wrong = format_error(need.format, type_); !wrong.empty())
             return fail({Code::S2001, span_, std::move(wrong)});
         use_own_operations(environment_.builtins.display);
         use_own_operations(environment_.builtins.show);

@@ -20,7 +20,7 @@ bool Path::is_fixed() const
         steps, [](PathStep const& step) { return step.kind == PathStep::Kind::fixed; });
 }
 
-std::optional<Path> Path::behind_view() const
+std::optional<Path> Path::after_view() const
 {
     for (std::size_t at = steps.size(); at-- > 0;) {
         if (steps[at].kind != PathStep::Kind::view)

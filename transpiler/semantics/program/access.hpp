@@ -43,7 +43,7 @@ struct Path {
     /// Returns whether every step is `fixed`, so that the part never moves.
     bool is_fixed() const;
     /// Returns the rest of the path behind its last `view` step, as a path without a variable.
-    std::optional<Path> behind_view() const;
+    std::optional<Path> after_view() const;
 
     friend auto operator<=>(Path const&, Path const&) = default;
 };

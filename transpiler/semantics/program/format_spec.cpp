@@ -36,7 +36,7 @@ char read_letter(std::string_view& rest)
 
 } // namespace
 
-std::string wrong_format(std::string_view format, TypeRef type)
+std::string format_error(std::string_view format, TypeRef type)
 {
     std::string_view rest = format;
     char const letter = read_letter(rest);

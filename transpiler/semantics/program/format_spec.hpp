@@ -10,6 +10,6 @@
 namespace janus::semantics {
 
 /// The problem it has with values of the type; empty: none.
-std::string wrong_format(std::string_view format, TypeRef type);
+std::string format_error(std::string_view format, TypeRef type);
 
 } // namespace janus::semantics

@@ -28,7 +28,7 @@ public:
     bool is_variable(TypeRef type, VariableKind kind) const;
     void bind(TypeRef variable, TypeRef type);
     /// Variables still open in the type become the error type, so that no report asks for them.
-    void give_up(TypeRef type, TypeRef error);
+    void poison(TypeRef type, TypeRef error);
 
     /// As `deep`, with the defaults: integers i64, floats f64. A variable nothing fixed becomes the
     /// error type and its origin is added to `unresolved`.

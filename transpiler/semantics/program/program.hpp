@@ -244,8 +244,8 @@ enum class Persist : std::uint8_t { turn, interval, deactivate, manual, never };
 struct ActorOptions {
     std::optional<std::int64_t> idle_timeout_ms;
     std::vector<std::string_view> capabilities;
-    std::string stored_name;                   // "module.Type" or @name("…")
-    std::vector<std::string_view> older_names; // @was("…")
+    std::string stored_name;                    // "module.Type" or @name("…")
+    std::vector<std::string_view> former_names; // @was("…")
     std::uint32_t revision = 1;
     Persist persist = Persist::turn;
     std::optional<std::int64_t> persist_interval_ms;

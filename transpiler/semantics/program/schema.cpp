@@ -143,7 +143,7 @@ std::string schema_of(Actor const& actor)
     if (state.empty() && !actor.has_hook(ast::HookKind::on_reminder))
         return {};
     Texts older, migrates, key, types;
-    for (std::string_view const name : actor.options.older_names)
+    for (std::string_view const name : actor.options.former_names)
         older.push_back(json_string(name));
     for (Migration const& step : actor.migrations)
         migrates.push_back(std::to_string(step.from));

@@ -26,7 +26,7 @@ using PartVerdict = std::variant<AcceptPart, InspectPart, RejectPart>;
 
 /// Applies `rule` to `type` and, depth first, to its parts. Returns the first rejection, preceded
 /// by the fields that lead to it: "field `run` of `Job`: …". Returns null if there is none, and for
-/// a type that grows without end, which `refuse_growing_types` reports.
+/// a type that grows without end, which `reject_growing_types` reports.
 std::optional<std::string> find_rejected_part(TypeTable& types, TypeRef type,
                                               std::function<PartVerdict(ValuePart)> const& rule);
 

@@ -35,8 +35,9 @@ void Handlers::unreachable(TypeRef protocol)
 
 void Handlers::coverage()
 {
-    bool const unknown = std::any_of(actor_.arms.begin(), actor_.arms.end(),
-                                     [](Arm const& arm) { return mistaken(*arm.pattern); });
+    bool const unknown = std::any_of(actor_.arms.begin(), actor_.arms.end(), [](Arm const& arm) {
+        return has_pattern_error(*arm.pattern);
+    });
     if (unknown || actor_.arms.empty())
         return;
     for (TypeRef protocol : actor_.protocols) {

@@ -144,7 +144,8 @@ Expr* Calls::call_type(ast::Call const& expression, ast::Name name, TypeRef type
         return made;
     }
     check_each(expression.arguments);
-    if ((type && type->kind == TypeKind::error) || body_.context.scope->unfound.contains(name.text))
+    if ((type && type->kind == TypeKind::error) ||
+        body_.context.scope->poisoned_names.contains(name.text))
         return error_node(expression.span);
     Diagnostic problem{Code::S0002, name.span,
                        "`" + std::string(name.text) + "` is a type, not a function"};
@@ -161,8 +162,8 @@ void Calls::check_each(ast::List<ast::Argument> arguments)
 {
     for (ast::Argument const& argument : arguments)
         if (argument.value)
-            inference_.give_up(check(argument.value, environment_.error_type())->type,
-                               environment_.error_type());
+            inference_.poison(check(argument.value, environment_.error_type())->type,
+                              environment_.error_type());
 }
 
 /// `f(x, …)` also means `x.f(…)`.
@@ -179,7 +180,7 @@ Expr* Calls::method_as_function(ast::Call const& expression, ast::Name name, Typ
         if (!methods_of(environment_, resolve(receiver->type), name.text).empty())
             return parts_.methods.call_method(receiver, name, {receiver, rest, expression.span},
                                               expected);
-        inference_.give_up(receiver->type, environment_.error_type());
+        inference_.poison(receiver->type, environment_.error_type());
     }
     check_each(rest);
     return parts_.lookup.undefined(name, Role::callee);

@@ -36,7 +36,7 @@ std::optional<FunctionCalls::Misfit> FunctionCalls::infer_elements(Function cons
         TypeRef const given = actual(next->type);
         TypeRef const wanted = actual(bounds[0]->arguments[0]);
         if (given->kind == TypeKind::error)
-            inference_.give_up(wanted, given);
+            inference_.poison(wanted, given);
         if (given->kind == TypeKind::error || inference_.is_variable(given, VariableKind::any))
             continue;
         TypeRef const element = iterable_element(environment_, given);

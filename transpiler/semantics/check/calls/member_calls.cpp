@@ -181,7 +181,7 @@ Expr* Methods::call_static(TypeRef type, CallArguments const& arguments, ast::Na
 /// `Type.name(…)`
 Expr* Methods::no_function_of_type(TypeRef type, ast::Name name)
 {
-    if (body_.context.scope->has_lost(name.text))
+    if (body_.context.scope->is_poisoned(name.text))
         return error_node(name.span);
     Names names;
     Function const* of_value = nullptr;

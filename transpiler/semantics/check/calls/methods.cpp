@@ -13,8 +13,8 @@ void Methods::check_unplaced(CallArguments const& arguments)
 {
     for (ast::Argument const& argument : arguments.written)
         if (argument.value && argument.value->kind != ast::ExprKind::closure)
-            inference_.give_up(check(argument.value, environment_.error_type())->type,
-                               environment_.error_type());
+            inference_.poison(check(argument.value, environment_.error_type())->type,
+                              environment_.error_type());
 }
 
 /// `x.size()` with a field `size` that is no function means the method.

@@ -157,7 +157,7 @@ void Branches::check_exhaustive(Match& match, Want want)
         return;
     std::vector<ArmPattern> rows;
     for (MatchArm const& arm : match.arms) {
-        if (mistaken(*arm.pattern))
+        if (has_pattern_error(*arm.pattern))
             return;
         rows.push_back({arm.pattern, arm.guard != nullptr});
     }

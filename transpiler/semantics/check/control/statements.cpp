@@ -140,7 +140,7 @@ Stmt* Statements::assign(ast::Assign const& syntax)
     auto* made = statement_node<Assign>(StmtKind::assign, syntax.span);
     made->target = target;
     if (!is_writable(target)) {
-        parts_.coercions.give_up(check(syntax.value, target->type)->type);
+        parts_.coercions.poison(check(syntax.value, target->type)->type);
         return nullptr;
     }
     made->compound = syntax.compound;

@@ -95,7 +95,7 @@ void Statements::assign_parts(Target const& target, Expr* value, std::vector<Stm
                type->arguments.size() != target.parts.size()) {
         // This gives `_` its type, and reports a value of the wrong shape.
         if (is_error(coerce(value, target.type)))
-            parts_.coercions.give_up(target.type);
+            parts_.coercions.poison(target.type);
     } else {
         for (std::uint32_t at = 0; at < target.parts.size(); ++at) {
             auto* part =

@@ -99,7 +99,7 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
         else if (word && position(case_, word->name.text) < case_.fields.size())
             at = position(case_, word->name.text);
         if (at >= case_.fields.size() || field.spread) {
-            if (!field.name || !body_.context.scope->has_lost(field.name.text))
+            if (!field.name || !body_.context.scope->is_poisoned(field.name.text))
                 report(unknown_case_field(case_, field.name, field.value->span));
             unknown = true;
             check(field.value);
@@ -190,7 +190,7 @@ Expr* Cases::enum_literal(ast::Literal const& literal, TypeRef expected)
 
 Expr* Cases::unknown_case(TypeRef type, ast::Name name)
 {
-    if (body_.context.scope->has_lost(name.text))
+    if (body_.context.scope->is_poisoned(name.text))
         return error_node(name.span);
     if (type->kind != TypeKind::variants)
         return fail(

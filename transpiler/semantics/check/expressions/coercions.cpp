@@ -89,7 +89,7 @@ Expr* Coercions::coerce_handle(Expr* expression, TypeRef from, TypeRef to)
     return inference_.unify(from, to) ? expression : nullptr;
 }
 
-void Coercions::give_up(TypeRef type)
+void Coercions::poison(TypeRef type)
 {
     std::vector<Span> unresolved;
     inference_.finish(type, unresolved);
@@ -114,9 +114,9 @@ Expr* Coercions::try_coerce(Expr* expression, TypeRef expected)
     TypeRef const from = resolve(expression->type);
     TypeRef const to = resolve(expected);
     if (to->kind == TypeKind::error)
-        give_up(expression->type);
+        poison(expression->type);
     if (from->kind == TypeKind::error)
-        give_up(expected);
+        poison(expected);
     if (from == to || from->kind == TypeKind::error || to->kind == TypeKind::error ||
         from->kind == TypeKind::never)
         return expression;
@@ -238,7 +238,7 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
              from->kind != TypeKind::void_)
         problem.suggest("write `$\"{…}\"` to make text of it");
     if (to->kind == TypeKind::option && is_open_closure_result(to))
-        inference_.give_up(to, environment_.error_type());
+        inference_.poison(to, environment_.error_type());
     parts_.narrowing.explain_null(problem, expression);
     return fail(std::move(problem));
 }

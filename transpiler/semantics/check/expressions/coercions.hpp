@@ -21,7 +21,7 @@ public:
     /// none.
     Expr* literal_as(Expr* literal, TypeRef numeric);
     /// The type stays open because of a mistake that was reported: no report asks for it.
-    void give_up(TypeRef type);
+    void poison(TypeRef type);
     /// Null if the expression cannot stand where `expected` is wanted.
     Expr* try_coerce(Expr* expression, TypeRef expected);
     Expr* coerce(Expr* expression, TypeRef expected);

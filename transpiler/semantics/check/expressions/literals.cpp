@@ -72,7 +72,7 @@ Expr* Literals::interpolation(ast::Interpolation const& literal)
             made.value = parts_.intrinsics.displayed(
                 check(part.value, parts_.intrinsics.type_of_null(part.value)));
         if (part.value && !part.format.empty() && !is_error(made.value))
-            if (std::string wrong = wrong_format(part.format, resolve(made.value->type));
+            if (std::string wrong = format_error(part.format, resolve(made.value->type));
                 !wrong.empty())
                 report(Diagnostic{Code::S2001, part.value->span, std::move(wrong)}.suggest(
                     "a format is a width such as `8`, `<8` or `08`, digits such as `.2f`, or `x`, "

@@ -9,8 +9,8 @@ namespace janus::semantics {
 
 void Structs::unknown_struct_field(Struct const& structure, ast::Name name, Span value)
 {
-    if (body_.context.scope->has_lost(structure.name) ||
-        (name && body_.context.scope->has_lost(name.text)))
+    if (body_.context.scope->is_poisoned(structure.name) ||
+        (name && body_.context.scope->is_poisoned(name.text)))
         return;
     std::vector<std::string_view> names;
     for (Field const& known : structure.fields)

@@ -11,7 +11,7 @@ namespace janus::semantics {
 Expr* OwnActor::reminder_time(ast::Argument const& argument)
 {
     constexpr std::int64_t shortest = 1000;
-    if (std::optional<std::int64_t> const time = written_time(argument.value);
+    if (std::optional<std::int64_t> const time = literal_milliseconds(argument.value);
         time && *time < shortest)
         report(Diagnostic{Code::S2001, argument.value->span,
                           "a reminder takes at least 1000 milliseconds"}

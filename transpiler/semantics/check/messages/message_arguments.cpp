@@ -53,7 +53,7 @@ TypeRef Messages::protocol_of(TypeRef several, ast::Expr const* message, bool& r
         }
         found = part;
     }
-    if (!found && body_.context.scope->has_lost(name.text)) {
+    if (!found && body_.context.scope->is_poisoned(name.text)) {
         reported = true;
     } else if (!found && written->kind == ast::ExprKind::enum_literal) {
         reported = true;

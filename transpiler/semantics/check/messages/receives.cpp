@@ -81,7 +81,7 @@ bool takes_all(std::vector<MatchArm> const& arms, TypeRef protocol)
 {
     std::vector<ArmPattern> rows;
     for (MatchArm const& arm : arms) {
-        if (mistaken(*arm.pattern))
+        if (has_pattern_error(*arm.pattern))
             return false;
         rows.push_back({arm.pattern, arm.guard != nullptr});
     }

@@ -34,14 +34,14 @@ Expr* Spawning::spawn(ast::Spawn const& expression)
         return start_supervisor(*symbol.supervisor, arguments, expression.span);
     if (!symbol) {
         auto const* name = ast::get_if<ast::NameExpr>(target);
-        if (name && body_.context.scope->has_lost(name->name.text)) {
+        if (name && body_.context.scope->is_poisoned(name->name.text)) {
             parts_.calls.check_each(arguments);
             return error_node(expression.span);
         }
         // A call of what is unknown, too, unless it could be a task's.
         bool const task = expression.target != target && !body_.nurseries.empty();
         if (name && !task && !find_local(name->name.text) &&
-            !is_called(*body_.context.scope, name->name.text)) {
+            !is_callable_name(*body_.context.scope, name->name.text)) {
             parts_.calls.check_each(arguments);
             Diagnostic problem{Code::S0001, name->name.span,
                                "undefined actor `" + std::string(name->name.text) + "`"};

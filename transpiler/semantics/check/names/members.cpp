@@ -148,7 +148,7 @@ static bool is_state(Program const& program, std::string_view name)
 Expr* Members::no_member(Expr* base, ast::Name name)
 {
     TypeRef const type = inference_.shown(resolve(base->type));
-    if (body_.context.scope->has_lost(name.text))
+    if (body_.context.scope->is_poisoned(name.text))
         return error_node(name.span);
     if (auto untyped =
             report_untyped(inference_, body_.scopes, {base->type}, environment_.error_type()))

@@ -62,7 +62,7 @@ std::vector<std::string_view> Lookup::names_here(bool call)
 Expr* Lookup::undefined(ast::Name name, Role role)
 {
     bool const call = role == Role::callee;
-    if (body_.context.scope->has_lost(name.text))
+    if (body_.context.scope->is_poisoned(name.text))
         return error_node(name.span);
     if (name.text == "_") {
         environment_.unsupported(name.span, "`_` as a value",
@@ -93,7 +93,7 @@ Expr* Lookup::undefined(ast::Name name, Role role)
     }
     if (is_rebound(*body_.context.scope, name.text, problem))
         return fail(std::move(problem));
-    if (!call && is_called(*body_.context.scope, name.text))
+    if (!call && is_callable_name(*body_.context.scope, name.text))
         return fail(
             Diagnostic{Code::S0001, name.span, quoted(name.text) + " is not a value"}.suggest(
                 "call it: `" + std::string(name.text) + "(…)`"));
@@ -126,7 +126,7 @@ Expr* Lookup::no_function_of_module(ModuleScope const& module, ast::Name name)
 
 Expr* Lookup::no_value_of_module(ModuleScope const& module, ast::Name name)
 {
-    if (module.has_lost(name.text))
+    if (module.is_poisoned(name.text))
         return error_node(name.span);
     Names names;
     for (auto const& [known, symbol] : module.names)

@@ -166,7 +166,7 @@ void CasePatterns::report_no_case(ast::PathPattern const& syntax, TypeRef type)
                         std::string(syntax.path.front().text) + "." + std::string(last.text) + "`");
     if (scrutinee->variants)
         problem.at(scrutinee->variants->span, "declared here");
-    if (!body_.context.scope->has_lost(last.text))
+    if (!body_.context.scope->is_poisoned(last.text))
         report(std::move(problem));
 }
 

@@ -43,7 +43,7 @@ NodeList<Pattern*> CasePatterns::field_patterns(ast::List<ast::FieldPattern> wri
             Diagnostic problem{Code::S5003, field.name.span,
                                owner.name + " has no field `" + std::string(field.name.text) + "`"};
             suggest_nearest(problem, field.name.text, names);
-            if (!body_.context.scope->has_lost(field.name.text))
+            if (!body_.context.scope->is_poisoned(field.name.text))
                 report(problem.at(owner.span, "declared here"));
             parts_.patterns.bind(field.name, environment_.error_type(), field.name.span,
                                  mutable_bindings);

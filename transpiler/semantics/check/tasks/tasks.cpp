@@ -41,7 +41,7 @@ bool Tasks::find_nursery(ast::Spawn const& expression, Expr*& nursery)
     if (nursery || expression.async)
         return true;
     auto const* name = ast::get_if<ast::NameExpr>(expression.target);
-    if (name && body_.context.scope->has_lost(name->name.text))
+    if (name && body_.context.scope->is_poisoned(name->name.text))
         return false; // it may be an actor
     report(Diagnostic{Code::S0100, expression.span, "spawn needs a nursery"}.suggest(
         "write `nursery do … end` around it"));
