@@ -35,6 +35,8 @@
 #include "semantics/generics/changing_calls.hpp"
 #include "semantics/generics/instances.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace janus::semantics {
@@ -97,18 +99,18 @@ void Analysis::select(ModuleScope& scope, ast::Import const& import, ModuleScope
             std::vector<std::string_view> names;
             target.collect_names(names);
             scope.poisoned_names.insert(name.text);
-            Diagnostic problem{Code::S0001, name.span,
-                               "module `" + module_name(target) + "` has no `" +
-                                   std::string(name.text) + "`"};
+            Diagnostic problem{
+                Code::S0001, name.span,
+                fmt::format("module `{}` has no `{}`", module_name(target), name.text)};
             suggest_nearest(problem, name.text, names);
             environment_.report(std::move(problem));
             continue;
         }
         scope.selected[name.text] = symbol;
         if (!symbol.visible && target.uses_visibility) {
-            environment_.report(Diagnostic{Code::S4004, name.span,
-                                           "`" + std::string(name.text) + "` is not exported by `" +
-                                               target.module->path + "`"}
+            environment_.report(Diagnostic{
+                Code::S4004, name.span,
+                fmt::format("`{}` is not exported by `{}`", name.text, target.module->path)}
                                     .at(symbol.span, "declared here, without `pub`"));
         }
     }
@@ -125,13 +127,14 @@ void Analysis::warn_of_unused_imports()
                 import.module < 0 ? library_scope(environment_, import.library)
                                   : environment_.scopes[static_cast<std::size_t>(import.module)];
             if (import.syntax->names.empty() && !scope.used_imports.contains(&target))
-                environment_.report(Code::W0002, import.syntax->span,
-                                    "nothing of `" + module_name(target) + "` is used");
+                environment_.report(
+                    Code::W0002, import.syntax->span,
+                    fmt::format("the import of `{}` is not used", module_name(target)));
             for (ast::Name const& name : import.syntax->names)
                 if (auto const found = scope.selected.find(name.text);
                     found != scope.selected.end() && !scope.used_imports.contains(&found->second))
                     environment_.report(Code::W0002, name.span,
-                                        "`" + std::string(name.text) + "` is not used");
+                                        fmt::format("`{}` is not used", name.text));
         }
     }
 }
@@ -208,10 +211,10 @@ void Analysis::report_sibling_clashes()
             auto clash = [&](std::string_view name, Span span) {
                 Symbol const other = environment_.scopes[before].find_own(name);
                 if (other && other.kind != SymbolKind::module && name != "main")
-                    environment_.report(Diagnostic{Code::S0008, span,
-                                                   "`" + std::string(name) +
-                                                       "` is declared in two files of one program"}
-                                            .at(other.span, "the other one"));
+                    environment_.report(Diagnostic{
+                        Code::S0008, span,
+                        fmt::format("`{}` is declared in two files of one program", name)}
+                                            .at(other.span, "also declared here"));
             };
             for (auto const& [name, symbol] : scope.names)
                 if (symbol.kind != SymbolKind::module)
@@ -268,9 +271,9 @@ void Analysis::check_main(Function const& main)
     bool const code = is_integer(result) || result->kind == TypeKind::void_ ||
                       result->kind == TypeKind::error || result->kind == TypeKind::never;
     if (!code)
-        environment_.report(Diagnostic{Code::S0009, main.span,
-                                       "`main` returns " + std::string("`") + to_string(result) +
-                                           "`, which is no exit code"}
+        environment_.report(Diagnostic{
+            Code::S0009, main.span,
+            fmt::format("`main` returns `{}`, which is not an exit code", to_string(result))}
                                 .suggest("return an integer, or nothing"));
 }
 
@@ -307,15 +310,16 @@ void Analysis::warn_of_equal_overloads()
                 for (std::size_t earlier = 0; earlier < at; ++earlier)
                     if (name == "main") {
                         environment_.report(
-                            Diagnostic{Code::S0008, overloads[at]->span, "a second `main`"}.at(
-                                overloads[earlier]->span, "the first one"));
+                            Diagnostic{Code::S0008, overloads[at]->span, "`main` is declared twice"}
+                                .at(overloads[earlier]->span, "first declared here"));
                         break;
                     } else if (takes_the_same(overloads[at], overloads[earlier])) {
                         environment_.report(
                             Diagnostic{Code::W0010, overloads[at]->span,
-                                       "another `" + std::string(name) + "` takes the same types"}
+                                       fmt::format("another `{}` takes the same types", name)}
                                 .note("a call of either is ambiguous")
-                                .at(overloads[earlier]->span, "the other one"));
+                                .at(overloads[earlier]->span,
+                                    "the other overload is declared here"));
                         break;
                     }
 }

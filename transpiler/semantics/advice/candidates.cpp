@@ -2,6 +2,8 @@
 
 #include "semantics/environment/library.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace janus::semantics {
@@ -99,7 +101,7 @@ void report_no_trait(Environment& environment, ModuleScope const& scope, ast::Ty
         return;
     bool const unknown = name && !scope.find(name.text);
     Diagnostic report{Code::S0003, written.span,
-                      unknown ? "undefined trait `" + std::string(name.text) + "`"
+                      unknown ? fmt::format("undefined trait `{}`", name.text)
                               : std::string(problem)};
     if (unknown)
         suggest_nearest(report, name.text, names_where(scope, [](Symbol const& symbol) {

@@ -2,6 +2,8 @@
 
 #include "semantics/advice/candidates.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace janus::semantics {
@@ -50,16 +52,16 @@ bool report_missing_protocol(Environment& environment, ModuleScope const& scope,
     ast::Name const name = first_case(scope, actor);
     if (!name)
         return false;
-    std::string const own(actor.name.text);
-    std::string const protocol(protocol_with(scope, name.text));
+    std::string_view const protocol = protocol_with(scope, name.text);
     Diagnostic problem{Code::S2002, actor.name.span,
-                       "`" + own + "` does not say which messages it takes"};
-    problem.at(name.span, "a case of which type?");
+                       fmt::format("`{}` does not declare a message type", actor.name.text)};
+    problem.at(name.span, "the type of this case is unknown");
     if (protocol.empty())
-        problem.suggest("declare `message " + own + "Msg { " + std::string(name.text) +
-                        ", … }`, and write `implements " + own + "Msg` here");
+        problem.suggest(
+            fmt::format("declare `message {0}Msg {{ {1}, … }}`, and write `implements {0}Msg` here",
+                        actor.name.text, name.text));
     else
-        problem.suggest("write `implements " + protocol + "` here");
+        problem.suggest(fmt::format("write `implements {}` here", protocol));
     environment.report(std::move(problem));
     return true;
 }

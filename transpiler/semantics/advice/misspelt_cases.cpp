@@ -47,10 +47,11 @@ void warn_of_mistaken_variable(Environment& environment, PatternVariable const& 
         // A `let (A, B) = …` of a module declares the names that it seems to hide.
         if (*hidden != local.span)
             environment.report(
-                Diagnostic{Code::W0013, local.span,
-                           fmt::format("`{}` is a new name for every value, not the one declared",
-                                       local.name)}
-                    .at(*hidden, "declared here")
+                Diagnostic{
+                    Code::W0013, local.span,
+                    fmt::format("this pattern binds a new variable `{}`, so it matches every value",
+                                local.name)}
+                    .at(*hidden, "it is not compared with this declaration")
                     .suggest(
                         fmt::format("compare in a guard: `value when value == {}`", local.name)));
         return;

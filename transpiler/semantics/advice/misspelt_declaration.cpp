@@ -2,6 +2,8 @@
 
 #include "syntax/repair/repair.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 std::optional<Diagnostic> misspelt_declaration(ast::Stmt const& statement, ModuleScope& scope)
@@ -24,10 +26,10 @@ std::optional<Diagnostic> misspelt_declaration(ast::Stmt const& statement, Modul
     if (auto const* name = ast::get_if<ast::NameExpr>(declared))
         scope.poisoned_names.insert(name->name.text);
     if (!foreign.empty())
-        return Diagnostic{Code::P0018, first->span, "`" + word + "` is not Janus"}.suggest(
-            "write `" + foreign + "`", foreign);
-    return Diagnostic{Code::P0010, statement.span, "a statement outside any function"}.suggest(
-        "did you mean `" + near + "`?", near);
+        return Diagnostic{Code::P0018, first->span, fmt::format("`{}` is not Janus", word)}.suggest(
+            fmt::format("write `{}`", foreign), foreign);
+    return Diagnostic{Code::P0010, statement.span, "this statement is outside any function"}
+        .suggest(fmt::format("did you mean `{}`?", near), near);
 }
 
 } // namespace janus::semantics

@@ -1,5 +1,7 @@
 #include "semantics/advice/untyped_parameters.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace janus::semantics {
@@ -34,16 +36,15 @@ std::optional<Diagnostic> report_untyped(Inference& inference, LocalScopes const
         return std::nullopt;
     std::string names;
     for (Local const* local : untyped)
-        names += (names.empty() ? "`" : " and `") + std::string(local->name) + "`";
+        names += fmt::format("{}`{}`", names.empty() ? "" : " and ", local->name);
     Local const& first = *untyped.front();
     bool const closure = inference.resolve(first.type)->kind == TypeKind::variable;
-    std::string const typed = std::string(first.name) + ": i64";
     Diagnostic problem{Code::S2002, first.span,
-                       names + (untyped.size() == 1 ? " has no type" : " have no type")};
+                       fmt::format("{} {} no type", names, untyped.size() == 1 ? "has" : "have")};
     if (first.name == "self")
-        problem.suggest("a function with `self` belongs into an `impl`, or write `self: T`");
+        problem.suggest("move the function into an `impl`, or write `self: T`");
     else
-        problem.suggest("write `" + (closure ? "|" + typed + "|" : typed) + "`");
+        problem.suggest(fmt::format("write `{0}{1}: i64{0}`", closure ? "|" : "", first.name));
     for (Local const* local : untyped)
         if (TypeRef const type = inference.resolve(local->type); type->kind == TypeKind::variable)
             inference.bind(type, error);

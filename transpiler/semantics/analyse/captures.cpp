@@ -217,11 +217,11 @@ void CaptureFinder::borrow_self()
         if (self == captures.end())
             continue;
         if (made.closure->kept && made.changes_self)
-            diagnostics_.add(diagnostics::Diagnostic{diagnostics::Code::S6001, made.closure->span,
-                                                     "this closure changes `self`"}
-                                 .note("it may live longer than the value the method is called on")
-                                 .suggest("let it change a `var`, and put that into `self` behind "
-                                          "it"));
+            diagnostics_.add(
+                diagnostics::Diagnostic{diagnostics::Code::S6001, made.closure->span,
+                                        "this closure changes `self`"}
+                    .note("the closure may outlive the value that the method is called on")
+                    .suggest("change a `var` in the closure, and copy it into `self` afterwards"));
         made.closure->borrows_self = !made.closure->kept && changed_.contains(*self);
     }
 }
@@ -234,13 +234,14 @@ void CaptureFinder::refuse_kept_references()
         for (Local const* local : made.closure->captures)
             if (local->reference && (made.closure->kept || local->stands_for) &&
                 reported.insert(local).second)
-                diagnostics_.add(diagnostics::Diagnostic{
-                    diagnostics::Code::S6001, local->span,
-                    fmt::format("a closure uses `{}`, which is a `&mut` reference", local->name)}
-                                     .note("the closure may live longer than what was lent")
-                                     .suggest(
-                                         "copy the value into a `var`, let the closure use that, "
-                                         "and write it back"));
+                diagnostics_.add(
+                    diagnostics::Diagnostic{
+                        diagnostics::Code::S6001, local->span,
+                        fmt::format("a closure uses `{}`, which is a `&mut` reference",
+                                    local->name)}
+                        .note("the closure may outlive the borrowed value")
+                        .suggest("copy the value into a `var`, use the `var` in the closure, "
+                                 "and write it back"));
 }
 
 } // namespace

@@ -37,8 +37,9 @@ Diagnostic lost_error(DroppedValue const& dropped)
             "take the value apart and handle the error, or write `_ = …` to ignore it");
     // `d.ask(.Open) catch …` of a `Reply[T ! E]`: what was asked may have failed as well.
     if (value.kind == ExprKind::catch_ || value.kind == ExprKind::propagate)
-        return warning("what this gives may be an error itself, which is ignored",
-                       "look at both: `match … { Ok(Ok(v)) => …, Ok(Err(e)) => …, Err(e) => … }`");
+        return warning(
+            "the result of this expression may also be an error, which is ignored",
+            "handle both errors: `match … { Ok(Ok(v)) => …, Ok(Err(e)) => …, Err(e) => … }`");
     return warning("the error of this call is ignored",
                    "handle it with `catch`, or pass it on with `?`");
 }

@@ -62,7 +62,7 @@ void ExclusivityCheck::visit(Expr*& slot)
     if (std::optional<Path> const list = nested_list(*slot); list && !scoped_.contains(slot))
         diagnostics_.add(
             Diagnostic{Code::S3011, slot->span,
-                       fmt::format("this view into an element of `{}` would be kept",
+                       fmt::format("this view into an element of `{}` cannot be stored",
                                    variable_name(*list))}
                 .note("copies of the collection would see what is written through the view")
                 .suggest("bind the view with `let` or pass it to a function, or keep a `[T]`"));
@@ -102,7 +102,7 @@ void ExclusivityCheck::check_loan(Expr const& call, Expr const& argument, Path c
         visibly_accesses(accesses_through(call, argument), path, Access::Kind::write))
         diagnostics_.add(
             Diagnostic{Code::W0020, argument.span,
-                       fmt::format("the call reads `{}` while this part of it is lent",
+                       fmt::format("the call reads `{}` while this part of it is borrowed",
                                    variable_name(path))}
                 .note("such a read may not see what the call has written to this part")
                 .suggest("pass the position or key, and let the function use the variable"));
@@ -136,7 +136,7 @@ void ExclusivityCheck::check_scope(Block& block, std::size_t statement)
                        fmt::format("`{}` is copied and changed while `{}` views an element of it",
                                    variable_name(*path), let.local->name)}
                 .note("the copy would see what is written through the view")
-                .suggest("lend the element with `&mut`, or end the view with a block"));
+                .suggest("borrow the element with `&mut`, or put the view into an inner block"));
 }
 
 /// The library calls `eq`, `compare` and `hash` in the middle of changing a collection.

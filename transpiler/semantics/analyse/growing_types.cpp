@@ -67,10 +67,11 @@ public:
         for (auto const& [from, flows] : flows_)
             for (Flow const& flow : flows)
                 if (flow.grows && leads(flow.to, from) && reported.insert(flow.place.begin).second)
-                    diagnostics.add(diagnostics::Diagnostic{
-                        diagnostics::Code::S2002, flow.place,
-                        "this needs itself with a larger type, and that with a larger one"}
-                                        .suggest("let the type stay the same from step to step"));
+                    diagnostics.add(
+                        diagnostics::Diagnostic{
+                            diagnostics::Code::S2002, flow.place,
+                            "this instantiates itself with ever larger type arguments"}
+                            .suggest("use the same type arguments at each level of the recursion"));
     }
 
 private:

@@ -3,6 +3,8 @@
 #include "semantics/analyse/shared_changes.hpp"
 #include "semantics/program/operation_names.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 #include <string>
@@ -108,13 +110,13 @@ std::string text_of(Expr const& place)
     case ExprKind::global:
         return std::string(as<GlobalRef>(place).global->name);
     case ExprKind::field:
-        return text_of(*as<FieldAccess>(place).base) + "." +
-               std::string(as<FieldAccess>(place).field->name);
+        return fmt::format("{}.{}", text_of(*as<FieldAccess>(place).base),
+                           as<FieldAccess>(place).field->name);
     case ExprKind::tuple_element:
-        return text_of(*as<TupleElement>(place).base) + "." +
-               std::to_string(as<TupleElement>(place).index);
+        return fmt::format("{}.{}", text_of(*as<TupleElement>(place).base),
+                           as<TupleElement>(place).index);
     case ExprKind::index:
-        return text_of(*as<Index>(place).base) + "[…]";
+        return fmt::format("{}[…]", text_of(*as<Index>(place).base));
     default:
         return "…";
     }
@@ -168,12 +170,13 @@ private:
 void LostUpdates::warn_of_update(WaitingUpdate const& update, std::string_view others)
 {
     std::string const name = text_of(*update.place);
-    Diagnostic problem{Code::W0015, update.span,
-                       "`" + name + "` is read before this waits, so what " + std::string(others) +
-                           " change meanwhile is lost"};
+    Diagnostic problem{
+        Code::W0015, update.span,
+        fmt::format("`{}` is read before this waits, so changes that {} make meanwhile are lost",
+                    name, others)};
     std::string const then =
-        update.adds ? "`" + name + " " + std::string(name_of(*update.adds)) + "= n`" : "use `n`";
-    problem.suggest("wait first: `let n = …`, then " + then);
+        update.adds ? fmt::format("`{} {}= n`", name, name_of(*update.adds)) : "use `n`";
+    problem.suggest(fmt::format("wait first: `let n = …`, then {}", then));
     lost_.emplace(std::pair{update.span.file, update.span.begin}, std::move(problem));
 }
 

@@ -277,7 +277,7 @@ void LostWriteFinder::visit(Expr*& slot)
         check_call(*slot);
     if (slot->kind == ExprKind::convert && as<Convert>(*slot).shares && !lent_.contains(slot))
         report(slot->span, "a stored `&dyn` is a copy, so changing it would not change this value",
-               "leave out `&mut`", nullptr);
+               "remove `&mut`", nullptr);
     Local const* const outer = assigned_;
     if (slot->kind == ExprKind::call) {
         auto const& call = as<Call>(*slot);

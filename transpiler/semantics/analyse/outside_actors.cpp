@@ -2,6 +2,8 @@
 
 #include "semantics/program/walk.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 namespace {
@@ -19,8 +21,8 @@ public:
                 called.cpp_name == "janus::trap_exits")
                 diagnostics_.add(diagnostics::Diagnostic{
                     diagnostics::Code::S2001, slot->span,
-                    "`" + std::string(called.name) + "` tells an actor, and there is none here"}
-                                     .suggest("call it in an actor, which has an `on_down`"));
+                    fmt::format("`{}` can only be used inside an actor", called.name)}
+                                     .suggest("call it in an actor that has an `on_down` hook"));
         }
         for_each_child(*slot, *this);
     }

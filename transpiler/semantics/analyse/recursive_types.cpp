@@ -1,7 +1,8 @@
 #include "semantics/analyse/recursive_types.hpp"
 
-#include "diagnostics/quoted.hpp"
 #include "semantics/program/components.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
@@ -13,7 +14,6 @@ namespace janus::semantics {
 
 using diagnostics::Code;
 using diagnostics::Diagnostic;
-using diagnostics::quoted;
 
 namespace {
 
@@ -262,12 +262,13 @@ void Containment::report(std::size_t index)
     Span span = field == node.fields.end() ? node.entity->span : (*field)->span;
     bool const tuple = field != node.fields.end() && (*field)->type->kind == TypeKind::tuple;
     diagnostics_.add(
-        Diagnostic{Code::S4003, span, quoted(node.entity->name) + " contains itself by value"}
-            .note("a value of it would have no end")
-            .suggest(
-                tuple ? "an option inside a tuple does not end it: make the whole field one, `?" +
-                            to_string((*field)->type) + "`, or name the parts in a struct"
-                      : "make the field an option, or hold it in a list"));
+        Diagnostic{Code::S4003, span,
+                   fmt::format("`{}` contains itself by value", node.entity->name)}
+            .note("a value of this type would have infinite size")
+            .suggest(tuple ? fmt::format("an option inside a tuple does not end the recursion; "
+                                         "make the whole field an option, `?{}`, or use a struct",
+                                         to_string((*field)->type))
+                           : "make the field an option, or hold it in a list"));
 }
 
 void Containment::report_modules(std::vector<std::size_t> const& members)
@@ -280,11 +281,13 @@ void Containment::report_modules(std::vector<std::size_t> const& members)
         if (other == members.end())
             continue;
         Node const& far = nodes_[*other];
-        diagnostics_.add(Diagnostic{Code::S4003, node.entity->span,
-                                    quoted(node.entity->name) + " and " + quoted(far.entity->name) +
-                                        " of another file contain each other by value"}
-                             .at(far.entity->span, "the other one")
-                             .suggest("declare both in one file"));
+        diagnostics_.add(
+            Diagnostic{
+                Code::S4003, node.entity->span,
+                fmt::format("`{}` and `{}` contain each other by value, but are in different files",
+                            node.entity->name, far.entity->name)}
+                .at(far.entity->span, fmt::format("`{}` declared here", far.entity->name))
+                .suggest("declare both in one file"));
     }
 }
 

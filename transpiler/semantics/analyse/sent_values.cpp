@@ -2,6 +2,8 @@
 
 #include "semantics/program/walk.hpp"
 
+#include <fmt/format.h>
+
 #include <unordered_set>
 
 namespace janus::semantics {
@@ -156,12 +158,12 @@ private:
                             field.type->kind == TypeKind::f64 || field.type->kind == TypeKind::f32;
         if (number && !numbers)
             return;
-        std::string const name = "`" + std::string(field.name) + "`";
-        diagnostics_.add(Diagnostic{Code::S3002, search.found->span,
-                                    name + " is Local.Exclusive and cannot be " + std::string(what)}
-                             .note("nobody else may have it, not even a copy")
-                             .suggest("use it in place, or make a new value from its elements")
-                             .at(field.span, "declared here"));
+        diagnostics_.add(
+            Diagnostic{Code::S3002, search.found->span,
+                       fmt::format("`{}` is Local.Exclusive and cannot be {}", field.name, what)}
+                .note("only its actor may hold the value, and no copy may be made")
+                .suggest("use it in place, or make a new value from its elements")
+                .at(field.span, "declared here"));
     }
 
     Program& program_;

@@ -6,6 +6,8 @@
 #include "semantics/check/waiting_variants.hpp"
 #include "semantics/program/places.hpp"
 
+#include <fmt/format.h>
+
 #include <map>
 #include <set>
 #include <utility>
@@ -241,7 +243,7 @@ void Solver::explain(Diagnostic& problem, Function const* callee) const
             return;
         WaitSite const& cause = *body->second->cause;
         std::string name = callee->name.empty() ? "the closure" : quoted(callee->name);
-        problem.at(cause.span, name + " waits because of " + cause.what);
+        problem.at(cause.span, fmt::format("{} waits because of {}", name, cause.what));
         callee = cause.callee;
     }
 }
@@ -252,7 +254,7 @@ void Solver::report(WaitUnit const& unit)
         if (!waits(site))
             continue;
         Diagnostic problem{Code::S0012, site.span,
-                           unit.place + " cannot wait, but " + site.what + " does"};
+                           fmt::format("{} cannot wait, but {} does", unit.place, site.what)};
         explain(problem, site.callee);
         diagnostics_.add(std::move(problem).suggest(unit.help));
     }
@@ -305,14 +307,15 @@ void Solver::report(FunctionValue const& value)
     bool closure = node.kind == ExprKind::closure;
     std::string async_type = quoted(to_string(with_flag(node.type, true)));
     std::string subject = closure ? "a closure" : quoted(value.function->name);
-    std::string place = value.passed_to ? subject + " passed to " + quoted(value.passed_to->name)
-                                        : subject + " used as a " + quoted(to_string(node.type));
+    std::string place = value.passed_to
+                            ? fmt::format("{} passed to `{}`", subject, value.passed_to->name)
+                            : fmt::format("{} used as a `{}`", subject, to_string(node.type));
     auto body = bodies_.find(value.function);
     WaitSite const* cause = body == bodies_.end() ? nullptr : body->second->cause;
-    Diagnostic problem{Code::S0012, node.span, place + " cannot wait"};
+    Diagnostic problem{Code::S0012, node.span, fmt::format("{} cannot wait", place)};
     if (closure && cause) {
         problem = Diagnostic{Code::S0012, cause->span,
-                             place + " cannot wait, but " + cause->what + " does"};
+                             fmt::format("{} cannot wait, but {} does", place, cause->what)};
         explain(problem, cause->callee);
         problem.at(node.span, "this closure");
     } else {
@@ -321,14 +324,15 @@ void Solver::report(FunctionValue const& value)
     bool const kept = value.passed_to &&
                       (value.passed_to->name == "on_cancel" || value.passed_to->name == "monitor");
     if (kept)
-        problem.suggest("do what does not wait: `try_send`, or a message to an actor");
+        problem.suggest(
+            "use an operation that does not wait: `try_send`, or a message to an actor");
     else if (value.passed_to && !value.passed_to->body)
         problem.suggest("write a `for` loop instead");
     else if (value.passed_to)
-        problem.suggest("give the parameter of " + quoted(value.passed_to->name) + " the type " +
-                        async_type);
+        problem.suggest(fmt::format("give the parameter of `{}` the type {}", value.passed_to->name,
+                                    async_type));
     else
-        problem.suggest("give the variable or field the type " + async_type);
+        problem.suggest(fmt::format("give the variable or field the type {}", async_type));
     diagnostics_.add(std::move(problem));
 }
 
@@ -342,8 +346,8 @@ void Solver::report(HigherOrderCall const& site)
         if (named_function(given) || !waits_unexpectedly(call, at))
             continue;
         diagnostics_.add(Diagnostic{Code::S0012, given.span,
-                                    quoted(to_string(given.type)) + " passed to " +
-                                        quoted(call.function->name) + " cannot wait"}
+                                    fmt::format("`{}` passed to `{}` cannot wait",
+                                                to_string(given.type), call.function->name)}
                              .suggest("write a `for` loop instead"));
     }
 }

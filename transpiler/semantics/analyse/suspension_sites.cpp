@@ -1,12 +1,10 @@
 #include "semantics/analyse/suspension_sites.hpp"
 
-#include "diagnostics/quoted.hpp"
-
 #include "semantics/analyse/wait_site_collector.hpp"
 
-namespace janus::semantics {
+#include <fmt/format.h>
 
-using diagnostics::quoted;
+namespace janus::semantics {
 
 void WaitSiteCollector::collect_function(Function& function)
 {
@@ -24,7 +22,7 @@ void WaitSiteCollector::collect_function(Function& function)
     if (auto trait = trait_methods_.find(&function);
         trait != trait_methods_.end() && !trait->second->async) {
         unit.place = "a trait method that is not `async`";
-        unit.help = "declare " + quoted(function.name) + " as `async func` in the trait";
+        unit.help = fmt::format("declare `{}` as `async func` in the trait", function.name);
     } else {
         unit.suspends = &function.suspends;
     }
@@ -35,7 +33,7 @@ void WaitSiteCollector::collect_hook(Hook& hook)
 {
     if (hook.kind == ast::HookKind::on_crash) {
         collect_forbidden(hook.body, "`on_crash`",
-                          "do it in `on_start`: a supervisor restarts the actor");
+                          "move it to `on_start`, which runs when a supervisor restarts the actor");
         return;
     }
     WaitUnit unit;
@@ -53,7 +51,7 @@ void WaitSiteCollector::collect_actor(Actor& actor)
     for (Hook& hook : actor.hooks)
         collect_hook(hook);
     for (Migration& migration : actor.migrations)
-        collect_forbidden(migration.body, "a migration", "do it in `on_activate`");
+        collect_forbidden(migration.body, "a schema migration", "move it to `on_activate`");
     auto handler = [&](Expr*& body, bool& suspends) {
         WaitUnit unit;
         unit.suspends = &suspends;
@@ -65,8 +63,8 @@ void WaitSiteCollector::collect_actor(Actor& actor)
         handler(arm.body, arm.suspends);
     }
     handler(actor.message_body, actor.message_suspends);
-    collect_forbidden(actor.after_timeout, "the time of an `after`",
-                      "keep the time in a state field");
+    collect_forbidden(actor.after_timeout, "the timeout of an `after`",
+                      "keep the timeout in a state field");
     handler(actor.after_body, actor.after_suspends);
 }
 
@@ -117,12 +115,12 @@ void WaitSiteCollector::collect(Program& program)
     find_trait_methods(program);
     for (Struct& structure : program.structs) {
         for (Field& field : structure.fields)
-            collect_forbidden(field.initial, "a default value", "give the field where it is made");
+            collect_forbidden(field.initial, "a default value", "set the field explicitly");
     }
     for (Variants& variants : program.variants) {
         for (Case& case_ : variants.cases) {
             for (Field& field : case_.fields)
-                collect_forbidden(field.initial, "a default value", "give the field explicitly");
+                collect_forbidden(field.initial, "a default value", "set the field explicitly");
         }
     }
     for (Global& global : program.globals)

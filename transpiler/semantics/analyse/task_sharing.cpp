@@ -140,11 +140,12 @@ private:
             for (std::size_t whole = 0; whole < call.arguments.size(); ++whole)
                 if (local && is_borrowed(whole) && local == changed_local(*call.arguments[whole]) &&
                     !is_inside_option(*call.arguments[whole]))
-                    diagnostics_.add(Diagnostic{Code::P0014, call.arguments[part]->span,
-                                                "this is gone if `" +
-                                                    std::string(call.function->name) + "` makes `" +
-                                                    std::string(local->name) + "` null"}
-                                         .at(call.arguments[whole]->span, "lent here as a whole"));
+                    diagnostics_.add(
+                        Diagnostic{
+                            Code::P0014, call.arguments[part]->span,
+                            fmt::format("this reference becomes invalid if `{}` sets `{}` to null",
+                                        call.function->name, local->name)}
+                            .at(call.arguments[whole]->span, "the whole option is borrowed here"));
         }
     }
 
@@ -194,8 +195,8 @@ private:
         if (uses_actor(closure))
             diagnostics_.add(
                 Diagnostic{Code::S3002, span, "this function uses the state of its actor"}
-                    .note("an actor keeps its variables to itself")
-                    .suggest("let it use a copy: `let` instead of the state"));
+                    .note("an actor does not share its variables with other actors")
+                    .suggest("copy the state into a `let`, and use the copy in the function"));
         for (Local const* local : closure.captures) {
             if (!local->shared_cell && shares_storage(program_, local->type))
                 diagnostics_.add(
@@ -203,16 +204,16 @@ private:
                         Code::S3002, span,
                         fmt::format("this function uses `{}`, which is not sendable", local->name)}
                         .note("a view, an iterator or a `&dyn` would be shared with the sender")
-                        .suggest("let it use a list or a plain value instead")
+                        .suggest("capture a list or a plain value instead")
                         .at(local->span, fmt::format("`{}` declared here", local->name)));
             if (!local->shared_cell || local->name.empty())
                 continue;
-            std::string const name = "`" + std::string{local->name} + "`";
-            diagnostics_.add(
-                Diagnostic{Code::S3002, span, "this function shares `var` " + name + " with others"}
-                    .note("an actor keeps its variables to itself")
-                    .suggest("let it use a copy: `let` instead of `var`")
-                    .at(local->span, name + " declared here"));
+            diagnostics_.add(Diagnostic{
+                Code::S3002, span,
+                fmt::format("this function would share `var` `{}` with another actor", local->name)}
+                                 .note("an actor does not share its variables with other actors")
+                                 .suggest("capture a copy: declare it with `let` instead of `var`")
+                                 .at(local->span, fmt::format("`{}` declared here", local->name)));
         }
     }
 
@@ -232,9 +233,11 @@ private:
                 waits ? changed_local(*as<Call>(*slot).arguments[0]) : nullptr;
             if (reply && std::find(captures_.begin(), captures_.end(), reply) != captures_.end())
                 diagnostics_.add(
-                    Diagnostic{Code::S3002, slot->span, "only who made a `Reply` can wait for it"}
-                        .at(reply->span, "made outside of the task")
-                        .suggest("make it in the task, or wait outside"));
+                    Diagnostic{Code::S3002, slot->span,
+                               "only the task that created a `Reply` can wait for it"}
+                        .at(reply->span, "created here, outside the task")
+                        .suggest(
+                            "create the `Reply` in the task, or wait for it outside the task"));
             for_each_child(*slot, *this);
         }
 
@@ -252,13 +255,12 @@ private:
             Mention mention{local};
             Expr* body = closure.function->body;
             mention.visit(body);
-            std::string const name = "`" + std::string{local->name} + "`";
-            diagnostics_.add(Diagnostic{Code::W0009,
-                                        mention.span.empty() ? closure.span : mention.span,
-                                        "`var` " + name + " is shared with a task"}
-                                 .at(local->span, name + " declared here")
-                                 .suggest("send the values through a channel, or return them "
-                                          "from the task and `await` it"));
+            diagnostics_.add(
+                Diagnostic{Code::W0009, mention.span.empty() ? closure.span : mention.span,
+                           fmt::format("`var` `{}` is shared with a task", local->name)}
+                    .at(local->span, fmt::format("`{}` declared here", local->name))
+                    .suggest("send the values through a channel, or return them "
+                             "from the task and `await` it"));
         }
     }
 
@@ -304,12 +306,13 @@ void warn_of_shared_variables(Program& program, diagnostics::Diagnostics& diagno
     SharingCheck check{program, diagnostics, writes};
     for_each_root(program, check);
     for (auto const& [global, place] : writes.found)
-        diagnostics.add(
-            Diagnostic{Code::W0009, place,
-                       "`var` `" + std::string(global->name) +
-                           "` is everybody's: actors and tasks that use it wait for each other"}
-                .at(global->span, "`" + std::string(global->name) + "` declared here")
-                .suggest("keep it in an actor, which is asked for it"));
+        diagnostics.add(Diagnostic{
+            Code::W0009, place,
+            fmt::format(
+                "`var` `{}` is global, so the actors and tasks that use it cannot run in parallel",
+                global->name)}
+                            .at(global->span, fmt::format("`{}` declared here", global->name))
+                            .suggest("keep the value in an actor, and `ask` that actor for it"));
 }
 
 } // namespace janus::semantics

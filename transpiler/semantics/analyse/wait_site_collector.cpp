@@ -2,6 +2,8 @@
 
 #include "diagnostics/quoted.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 
@@ -204,7 +206,7 @@ void WaitSiteCollector::visit_call_value(CallValue& call)
     else if (callee.kind == ExprKind::closure)
         add_site(call.span, "this closure", as<Closure>(callee).function);
     else if (callee.type && callee.type->flag)
-        add_site(call.span, "calling an " + quoted(to_string(callee.type)));
+        add_site(call.span, fmt::format("calling an `{}`", to_string(callee.type)));
 }
 
 /// A task may wait or not; either way spawning it does not.

@@ -5,6 +5,8 @@
 #include "semantics/declare/stored_names.hpp"
 #include "semantics/declare/type_reader.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 
@@ -62,7 +64,7 @@ std::optional<std::int64_t> positive_number(Environment& environment, ast::Expr 
         return static_cast<std::int64_t>(number->low);
     environment.report(Code::S2001, value ? value->span : span,
                        number && (number->high || number->low > max_value)
-                           ? "this must be at most " + std::to_string(max_value)
+                           ? fmt::format("this must be at most {}", max_value)
                            : "this must be an integer literal greater than zero");
     return std::nullopt;
 }
@@ -70,7 +72,7 @@ std::optional<std::int64_t> positive_number(Environment& environment, ast::Expr 
 void AnnotationReader::wrong(ast::Annotation const& annotation, std::string help)
 {
     environment_.report(Diagnostic{Code::S2001, annotation.span,
-                                   "`@" + std::string(annotation.name.text) + "` is not understood"}
+                                   fmt::format("invalid arguments for `@{}`", annotation.name.text)}
                             .suggest(std::move(help)));
 }
 
@@ -89,9 +91,9 @@ std::optional<std::size_t> AnnotationReader::choose(ast::Expr const* value, Span
     if (found != words.end())
         return static_cast<std::size_t>(found - words.begin());
     Diagnostic problem{Code::S2001, value ? value->span : span,
-                       "this must be " + option_choices(words, ".")};
+                       fmt::format("this must be {}", option_choices(words, "."))};
     if (std::string const near{nearest_name(word, words)}; !near.empty())
-        problem.suggest("did you mean `." + near + "`?");
+        problem.suggest(fmt::format("did you mean `.{}`?", near));
     environment_.report(std::move(problem));
     return std::nullopt;
 }
@@ -183,8 +185,8 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
     std::string_view const name = annotation.name.text;
     if (!actor_.grain) {
         environment_.report(Diagnostic{Code::P0010, annotation.span,
-                                       "`@" + std::string(name) + "` belongs to grains"}
-                                .suggest("declare `grain " + std::string(actor_.name) + "`"));
+                                       fmt::format("`@{}` can only be used on a grain", name)}
+                                .suggest(fmt::format("declare `grain {}`", actor_.name)));
         return;
     }
     ast::Expr const* first = annotation.arguments.empty() ? nullptr : annotation.arguments[0].value;
@@ -199,7 +201,7 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
         if (auto const at = choose(first, annotation.span, {"keep", "refuse"}))
             actor_.options.refuses_unknown = *at == 1;
     } else if (!is_valid_stored_name(annotation_text(&annotation))) {
-        wrong(annotation, "write `@" + std::string(name) + "(\"module.Type\")`");
+        wrong(annotation, fmt::format("write `@{}(\"module.Type\")`", name));
     } else if (name == "name") {
         actor_.options.stored_name = annotation_text(&annotation);
     } else {
@@ -247,8 +249,8 @@ void warn_of_misspelt_capability(Environment& environment, std::string_view name
     for (std::string_view const known : software_capabilities)
         if (edit_distance(name, known) == 1)
             environment.report(
-                Diagnostic{Code::W0011, span, "`." + std::string(name) + "` is no known capability"}
-                    .suggest("did you mean `." + std::string(known) + "`?"));
+                Diagnostic{Code::W0011, span, fmt::format("`.{}` is not a known capability", name)}
+                    .suggest(fmt::format("did you mean `.{}`?", known)));
 }
 
 std::vector<std::string_view> read_capabilities(Environment& environment,
@@ -271,7 +273,7 @@ std::vector<std::string_view> read_capabilities(Environment& environment,
     }
     if (!understood)
         environment.report(
-            Diagnostic{Code::S2001, annotation.span, "`@requires` is not understood"}.suggest(
+            Diagnostic{Code::S2001, annotation.span, "invalid arguments for `@requires`"}.suggest(
                 "write `@requires(cap: [.storage_nvme])`"));
     return names;
 }
@@ -293,9 +295,10 @@ void unknown_annotation(Environment& environment, ast::Annotation const& annotat
                         std::vector<std::string_view> const& known)
 {
     std::string const name{annotation.name.text};
-    Diagnostic problem{Code::P0010, annotation.span, "`@" + name + "` means nothing here"};
+    Diagnostic problem{Code::P0010, annotation.span,
+                       fmt::format("`@{}` is not a valid annotation here", name)};
     if (std::string const near{nearest_name(name, known)}; !near.empty())
-        problem.suggest("did you mean `@" + near + "`?");
+        problem.suggest(fmt::format("did you mean `@{}`?", near));
     environment.report(std::move(problem));
 }
 
@@ -309,7 +312,7 @@ std::optional<std::int64_t> read_reductions(Environment& environment,
         return positive_number(environment, annotation.arguments[0].value, annotation.span,
                                max_annotation_count);
     environment.report(
-        Diagnostic{Code::S2001, annotation.span, "`@reductions` is not understood"}.suggest(
+        Diagnostic{Code::S2001, annotation.span, "invalid arguments for `@reductions`"}.suggest(
             "write `@reductions(limit: 500)`"));
     return std::nullopt;
 }

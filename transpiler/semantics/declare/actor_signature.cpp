@@ -4,6 +4,8 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/program/substitute.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace janus::semantics {
@@ -52,9 +54,9 @@ void ActorSignature::mixin(ast::NamedType const& type, std::string_view name)
 {
     TypeReader reader{environment_, context_};
     if (!actor_.grain && name == "Storage") {
-        environment_.report(
-            Diagnostic{Code::P0010, type.span, "`" + std::string(name) + "` belongs to grains"}
-                .suggest("declare `grain " + std::string(actor_.name) + "`"));
+        environment_.report(Diagnostic{Code::P0010, type.span,
+                                       fmt::format("`{}` can only be used in a grain", name)}
+                                .suggest(fmt::format("declare `grain {}`", actor_.name)));
         return;
     }
     if (name == "Storage") {
@@ -89,8 +91,8 @@ void ActorSignature::trait_methods(TypeRef trait, Span span)
         if (!environment_.function_syntax[wanted].syntax->body) {
             environment_.report(
                 Diagnostic{Code::S0010, syntax_.name.span,
-                           "`" + std::string(actor_.name) + "` does not implement `" +
-                               std::string(wanted->name) + "` of trait `" + trait_name(trait) + "`"}
+                           fmt::format("`{}` does not implement `{}` of trait `{}`", actor_.name,
+                                       wanted->name, trait_name(trait))}
                     .at(wanted->span, "declared here"));
             continue;
         }
@@ -103,10 +105,10 @@ void ActorSignature::trait_methods(TypeRef trait, Span span)
         else
             environment_.report(
                 Diagnostic{Code::S0008, span,
-                           "`" + std::string(wanted->name) + "` comes from `" +
-                               trait_name(other->trait) + "` and from `" + trait_name(trait) + "`"}
-                    .suggest("write `func " + std::string(wanted->name) + "` in the actor")
-                    .at(other->method->span, "the other one"));
+                           fmt::format("`{}` is inherited from both `{}` and `{}`", wanted->name,
+                                       trait_name(other->trait), trait_name(trait))}
+                    .suggest(fmt::format("write `func {}` in the actor", wanted->name))
+                    .at(other->method->span, "also declared here"));
     }
 }
 
@@ -119,12 +121,13 @@ void ActorSignature::add_protocol(TypeRef protocol, Span span)
     if (same == all.end())
         return all.push_back(protocol);
     if (*same == protocol)
-        return environment_.report(Code::S0008, span,
-                                   "protocol `" + to_string(protocol) + "` is named twice");
-    environment_.report(Diagnostic{Code::S0006, span,
-                                   "`" + to_string(protocol) + "` has the messages of `" +
-                                       to_string(*same) + "`, and patterns cannot say which"}
-                            .suggest("declare a protocol of its own for one of the two"));
+        return environment_.report(
+            Code::S0008, span, fmt::format("protocol `{}` is named twice", to_string(protocol)));
+    environment_.report(
+        Diagnostic{Code::S0006, span,
+                   fmt::format("`{}` has the same messages as `{}`, so patterns would be ambiguous",
+                               to_string(protocol), to_string(*same))}
+            .suggest("declare a separate protocol for one of the two"));
 }
 
 void ActorSignature::clause(ast::ClauseKind kind, ast::Type const* type)
@@ -146,9 +149,9 @@ void ActorSignature::clause(ast::ClauseKind kind, ast::Type const* type)
     }
     if (std::string_view const near = nearest_name(name, {"Storage", "Caching"});
         !symbol && kind == ast::ClauseKind::with && !near.empty()) {
-        Diagnostic problem{Code::S0003, type->span, "undefined type `" + std::string(name) + "`"};
+        Diagnostic problem{Code::S0003, type->span, fmt::format("undefined type `{}`", name)};
         environment_.report(
-            problem.suggest("did you mean `" + std::string(near) + "`?", std::string(near)));
+            problem.suggest(fmt::format("did you mean `{}`?", near), std::string(near)));
         return;
     }
     TypeRef const protocol = TypeReader{environment_, context_}.read(type);
@@ -161,8 +164,8 @@ void ActorSignature::clause(ast::ClauseKind kind, ast::Type const* type)
         protocol->variants->payload_free) {
         environment_.report(
             Diagnostic{Code::P0010, type->span,
-                       "`" + to_string(protocol) + "` is no message protocol"}
-                .suggest("declare it with `message " + to_string(protocol) + " { … }`"));
+                       fmt::format("`{}` is not a message protocol", to_string(protocol))}
+                .suggest(fmt::format("declare it with `message {} {{ … }}`", to_string(protocol))));
         return;
     }
     add_protocol(protocol, type->span);
@@ -201,8 +204,7 @@ void ActorSignature::parameters()
             parameter.type ? reader.read(parameter.type) : environment_.error_type();
         if (!parameter.type)
             environment_.report(Code::S2002, parameter.span,
-                                "parameter `" + std::string(parameter.name.text) +
-                                    "` needs a type");
+                                fmt::format("parameter `{}` needs a type", parameter.name.text));
         Local* local = environment_.make_local(parameter.name.text, parameter.name.span, type);
         if (parameter.type && binds_protocol(parameter)) {
             if (type->kind == TypeKind::variants)
@@ -217,8 +219,7 @@ void ActorSignature::parameters()
         for (Local const* earlier : actor_.parameters)
             if (earlier->name == local->name)
                 environment_.report(Code::S0008, local->span,
-                                    "parameter `" + std::string(local->name) +
-                                        "` is declared twice");
+                                    fmt::format("parameter `{}` is declared twice", local->name));
         actor_.parameters.push_back(local);
     }
 }
@@ -280,11 +281,11 @@ void ActorSignature::check_traits()
                 fits = fits && (!own->result || !wanted->result ||
                                 own->result == substituted(wanted->result));
                 if (!fits)
-                    environment_.report(Diagnostic{Code::S2001, own->span,
-                                                   "`" + std::string(own->name) +
-                                                       "` does not fit trait `" +
-                                                       trait_name(trait) + "`"}
-                                            .at(wanted->span, "declared here"));
+                    environment_.report(
+                        Diagnostic{Code::S2001, own->span,
+                                   fmt::format("`{}` does not match its signature in trait `{}`",
+                                               own->name, trait_name(trait))}
+                            .at(wanted->span, "declared here"));
             }
     }
 }

@@ -3,6 +3,8 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/declarations.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace janus::semantics {
@@ -36,7 +38,7 @@ private:
             bool const advice = annotation.name.span.begin > annotation.span.begin + 1;
             if (in(later, name)) {
                 environment_.unsupported(annotation.span,
-                                         "`@" + std::string(name) + "` at this place",
+                                         fmt::format("`@{}` in this position", name),
                                          "write it in front of the `extern func` that is called");
             } else if (!advice && !in(known, name)) {
                 Names all = known;

@@ -2,6 +2,8 @@
 
 #include "semantics/advice/candidates.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <string>
 
@@ -120,8 +122,7 @@ void report_unknown(Environment& environment, ModuleScope const& scope, ast::Nam
 {
     if (scope.is_poisoned(name.text))
         return;
-    Diagnostic problem{Code::S0001, name.span,
-                       "undefined identifier `" + std::string(name.text) + "`"};
+    Diagnostic problem{Code::S0001, name.span, fmt::format("undefined identifier `{}`", name.text)};
     suggest_nearest(problem, name.text, value_names(scope, name.text));
     environment.report(std::move(problem));
 }
@@ -143,15 +144,16 @@ std::optional<std::uint64_t> array_size(Environment& environment, TypeContext co
     if (number && *number >= 0 && *number <= max_array_size)
         return static_cast<std::uint64_t>(*number);
     if (number)
-        environment.report(Diagnostic{
-            Code::S2001, size.span, "an array cannot have " + std::to_string(*number) + " elements"}
+        environment.report(Diagnostic{Code::S2001, size.span,
+                                      fmt::format("an array cannot have {} elements", *number)}
                                .suggest("use a list, `[T]`, which may have any length"));
     else if (ast::Name const name = unknown_name(context, size))
         report_unknown(environment, *context.scope, name);
     else
         environment.report(
-            Diagnostic{Code::S2001, size.span, "the size of an array must be known here"}
-                .note("it may be made of integers, `const` and `let` names of such, `+ - * / <<`")
+            Diagnostic{Code::S2001, size.span, "the size of an array must be known at compile time"}
+                .note("a size may use integer literals, `const` and `let` names for them, and `+ - "
+                      "* / <<`")
                 .suggest("use a list, `[T]`, if the length is only known at run time"));
     return {};
 }

@@ -5,6 +5,8 @@
 #include "semantics/declare/module_parts.hpp"
 #include "semantics/declare/script_names.hpp"
 
+#include <fmt/format.h>
+
 #include <string>
 
 namespace janus::semantics {
@@ -123,9 +125,9 @@ void Declarer::enter(Entity const& entity, Symbol symbol)
         return;
     }
     if (earlier) {
-        environment_.report(Diagnostic{Code::S0008, entity.span,
-                                       "`" + std::string(entity.name) + "` is declared twice"}
-                                .at(earlier.span, "first declared here"));
+        environment_.report(
+            Diagnostic{Code::S0008, entity.span, fmt::format("`{}` is declared twice", entity.name)}
+                .at(earlier.span, "first declared here"));
         scope_.poisoned_names.insert(entity.name); // either may be meant
         return;
     }
@@ -144,9 +146,9 @@ void Declarer::function(ast::Function const& syntax)
     Function* made = make_function(environment_, syntax, scope_, FunctionKind::free);
     scope_.uses_visibility = scope_.uses_visibility || syntax.visible;
     if (auto found = scope_.names.find(made->name); found != scope_.names.end()) {
-        environment_.report(Diagnostic{Code::S0008, made->span,
-                                       "`" + std::string(made->name) + "` is declared twice"}
-                                .at(found->second.span, "first declared here"));
+        environment_.report(
+            Diagnostic{Code::S0008, made->span, fmt::format("`{}` is declared twice", made->name)}
+                .at(found->second.span, "first declared here"));
         return;
     }
     scope_.functions[made->name].push_back(made);
@@ -266,10 +268,9 @@ void Declarer::extern_enumeration(ast::Extern const& syntax)
     for (ast::Name const name : syntax.cases) {
         for (Case const& earlier : made.cases)
             if (earlier.name == name.text)
-                environment_.report(
-                    Diagnostic{Code::S0008, name.span,
-                               "case `" + std::string(name.text) + "` is declared twice"}
-                        .at(earlier.span, "first declared here"));
+                environment_.report(Diagnostic{
+                    Code::S0008, name.span, fmt::format("case `{}` is declared twice", name.text)}
+                                        .at(earlier.span, "first declared here"));
         Case& one = made.cases.emplace_back();
         one.name = name.text;
         one.span = name.span;
@@ -303,8 +304,7 @@ void Declarer::extern_(ast::Extern const& syntax)
     made->simulable = prelude || find_annotation(syntax.annotations, "simulable") != nullptr;
     std::string_view name = made->name;
     if (!signature.owner.empty())
-        name = environment_.keep(std::string(signature.owner[0].text) + "." +
-                                 std::string(signature.name.text));
+        name = environment_.keep(fmt::format("{}.{}", signature.owner[0].text, made->name));
     scope_.functions[name].push_back(made);
     declarations_.functions.push_back({made, &signature, &scope_});
     add(Declaration::Kind::function)->function = made;
@@ -447,7 +447,7 @@ void Declarer::statement(ast::Stmt const& statement, bool entry, bool script)
     if (std::optional<Diagnostic> misspelt = misspelt_declaration(statement, scope_))
         return environment_.report(std::move(*misspelt));
     environment_.report(
-        Diagnostic{Code::P0010, statement.span, "a statement outside any function"}.suggest(
+        Diagnostic{Code::P0010, statement.span, "this statement is outside any function"}.suggest(
             entry ? "move it into `func main`"
                   : "only the first file of a program may have file-level statements"));
 }

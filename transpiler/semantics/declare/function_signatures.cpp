@@ -37,7 +37,7 @@ std::vector<TypeParameter> make_generics(Environment& environment,
             environment.report(
                 Diagnostic{Code::S0008, parameter.name.span,
                            fmt::format("there is already a type parameter `{}`", name)}
-                    .suggest("give this one another name"));
+                    .suggest("give this parameter another name"));
         std::vector<TypeRef> bounds;
         for (ast::Type const* bound : parameter.bounds) {
             TypeContext with_earlier = context; // `[T, C: Container[T]]`
@@ -105,10 +105,9 @@ Local* make_parameter(Environment& environment, ast::Parameter const& syntax, Ty
             local->type = implicit_parameter(environment, *generics);
             return local;
         }
-        environment.report(
-            Diagnostic{Code::S2002, syntax.span,
-                       "parameter `" + std::string(syntax.name.text) + "` needs a type"}
-                .suggest("write `" + std::string(syntax.name.text) + ": T`"));
+        environment.report(Diagnostic{Code::S2002, syntax.span,
+                                      fmt::format("parameter `{}` needs a type", syntax.name.text)}
+                               .suggest(fmt::format("write `{}: T`", syntax.name.text)));
         local->type = environment.error_type();
         return local;
     }
@@ -140,10 +139,9 @@ void report_second_parameter(Environment& environment, Function const& function,
 {
     for (Local const* earlier : function.parameters)
         if (earlier->name == name.text && name.text != "_")
-            environment.report(
-                Diagnostic{Code::S0008, name.span,
-                           "parameter `" + std::string(name.text) + "` is declared twice"}
-                    .at(earlier->span, "first declared here"));
+            environment.report(Diagnostic{
+                Code::S0008, name.span, fmt::format("parameter `{}` is declared twice", name.text)}
+                                   .at(earlier->span, "first declared here"));
 }
 
 } // namespace

@@ -3,19 +3,23 @@
 #include "semantics/program/substitute.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace janus::semantics {
 
 std::string method_of_impl(Environment& environment, Impl const& impl, Function const& wanted)
 {
     Substitution const self{{impl.trait->self->number, impl.type}};
-    std::string text = "func " + std::string(wanted.name) + "(";
+    std::vector<std::string> parameters;
     for (Local const* parameter : wanted.parameters) {
-        text += (text.ends_with('(') ? "" : ", ") + std::string(parameter->name);
-        if (!parameter->self)
-            text += ": " + to_string(substitute(environment.types, parameter->type, self));
+        parameters.push_back(
+            parameter->self
+                ? std::string(parameter->name)
+                : fmt::format("{}: {}", parameter->name,
+                              to_string(substitute(environment.types, parameter->type, self))));
     }
-    return text + ") -> " + to_string(substitute(environment.types, wanted.result, self));
+    return fmt::format("func {}({}) -> {}", wanted.name, fmt::join(parameters, ", "),
+                       to_string(substitute(environment.types, wanted.result, self)));
 }
 
 namespace {
@@ -24,9 +28,9 @@ namespace {
 void report(Environment& environment, Diagnostic problem, Impl const& impl, Function const& wanted)
 {
     if (is_built_in(*impl.trait)) {
-        problem.suggest("write `" + method_of_impl(environment, impl, wanted) + "`");
+        problem.suggest(fmt::format("write `{}`", method_of_impl(environment, impl, wanted)));
     } else {
-        problem.at(wanted.span, "declared here, in trait `" + std::string(impl.trait->name) + "`");
+        problem.at(wanted.span, fmt::format("declared here, in trait `{}`", impl.trait->name));
     }
     environment.report(std::move(problem));
 }
@@ -40,9 +44,8 @@ void report_missing_method(Environment& environment, Impl const& impl, Function 
         environment.broken_impls.push_back(&impl);
     report(environment,
            Diagnostic{Code::S0010, span,
-                      "`" + to_string(impl.type) + "` does not implement `" +
-                          std::string(wanted.name) + "` of trait `" +
-                          std::string(impl.trait->name) + "`"},
+                      fmt::format("`{}` does not implement `{}` of trait `{}`",
+                                  to_string(impl.type), wanted.name, impl.trait->name)},
            impl, wanted);
 }
 
@@ -54,7 +57,7 @@ void check_impl_parameters(Environment& environment, Impl const& impl, ast::Impl
         if (std::ranges::count(used, impl.generics[at].type) == 0)
             environment.report(
                 Diagnostic{Code::S2002, syntax.generics[at].name.span,
-                           fmt::format("`{}` does not occur in `{}`, so nothing tells what it is",
+                           fmt::format("`{}` does not occur in `{}`, so it cannot be inferred",
                                        impl.generics[at].name, to_string(impl.type))}
                     .suggest("make it a type parameter of the type or of a method"));
 }
@@ -82,9 +85,9 @@ void compare_with_trait(Environment& environment, Function const& method, Functi
         bool const alike = method.is_static && !method.parameters.empty() &&
                            edit_distance(method.parameters.front()->name, "self") == 1;
         Diagnostic problem{Code::S2001, alike ? method.parameters.front()->span : method.span,
-                           "`" + std::string(method.name) + "` has " +
-                               (method.is_static ? "no `self`, but its trait has one"
-                                                 : "`self`, but its trait has none")};
+                           fmt::format("`{}` has {}", method.name,
+                                       method.is_static ? "no `self`, but its trait has one"
+                                                        : "`self`, but its trait has none")};
         if (alike)
             problem.suggest("did you mean `self`?", "self");
         return report(environment, std::move(problem), impl, wanted);
@@ -101,23 +104,22 @@ void compare_with_trait(Environment& environment, Function const& method, Functi
     auto complain = [&](Span span, std::string const& text) {
         report(environment, Diagnostic{Code::S2001, span, text}, impl, wanted);
     };
-    std::string const name = "`" + std::string(method.name) + "`";
     if (method.parameters.size() != wanted.parameters.size())
-        return complain(method.span, name + " takes " + std::to_string(method.parameters.size()) +
-                                         " parameters here, " +
-                                         std::to_string(wanted.parameters.size()) +
-                                         " in its trait");
+        return complain(method.span,
+                        fmt::format("`{}` takes {} parameters here, {} in its trait", method.name,
+                                    method.parameters.size(), wanted.parameters.size()));
     for (std::size_t at = 0; at < method.parameters.size(); ++at) {
         Local const& own = *method.parameters[at];
         Local const& declared = *wanted.parameters[at];
         if (differs(own.type, declared.type) || own.reference != declared.reference)
-            complain(own.span, "`" + std::string(own.name) +
-                                   "` has another type than this parameter has in the trait");
+            complain(own.span,
+                     fmt::format("parameter `{}` has a different type in the trait", own.name));
     }
     if (differs(method.result, wanted.result))
-        complain(method.span, name + " gives `" + to_string(method.result) + "` here, `" +
-                                  to_string(substitute(environment.types, wanted.result, self)) +
-                                  "` in its trait");
+        complain(method.span,
+                 fmt::format("`{}` returns `{}` here, but `{}` in its trait", method.name,
+                             to_string(method.result),
+                             to_string(substitute(environment.types, wanted.result, self))));
 }
 
 } // namespace janus::semantics

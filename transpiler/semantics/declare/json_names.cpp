@@ -43,7 +43,7 @@ void read_json_names_of(Environment& environment, Parts& parts, Syntax syntax)
                 Diagnostic{Code::S0008, part.span,
                            fmt::format("`{}` and `{}` are both called \"{}\" in JSON", first.name,
                                        part.name, name)}
-                    .at(first.span, "the other one"));
+                    .at(first.span, fmt::format("`{}` declared here", first.name)));
     }
 }
 
@@ -63,7 +63,7 @@ void read_json_names(Environment& environment, Variants& variants, ast::Variants
         for (Field const& field : one.fields)
             if (one.tuple && !field.json_name.empty())
                 environment.report(Code::S2001, field.span,
-                                   "a field without a name has none in JSON either");
+                                   "`@json` cannot be used on a positional field");
     }
 }
 

@@ -6,6 +6,8 @@
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/program/substitute.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <string>
 #include <unordered_set>
@@ -85,7 +87,7 @@ void SignatureResolver::structure(Declared<Struct, ast::Struct> const& declared)
             if (earlier.name == field.name.text)
                 environment_.report(
                     Diagnostic{Code::S0008, field.name.span,
-                               "field `" + std::string(field.name.text) + "` is declared twice"}
+                               fmt::format("field `{}` is declared twice", field.name.text)}
                         .at(earlier.span, "first declared here"));
         made.fields.push_back({field.name.text, field.name.span, reader.read(field.type)});
         made.fields.back().stored_as = read_stored_name(environment_, field.annotations);
@@ -124,8 +126,8 @@ Case SignatureResolver::make_case(Variants const& owner, ast::Variant const& syn
         TypeRef const type = reader.read(field.type);
         for (Field const& earlier : made.fields)
             if (earlier.name == name)
-                environment_.report(Diagnostic{
-                    Code::S0008, field.span, "field `" + std::string(name) + "` is declared twice"}
+                environment_.report(Diagnostic{Code::S0008, field.span,
+                                               fmt::format("field `{}` is declared twice", name)}
                                         .at(earlier.span, "first declared here"));
         made.fields.push_back({name, field.span, type});
         made.fields.back().stored_as = read_stored_name(environment_, field.annotations);
@@ -169,8 +171,8 @@ void SignatureResolver::number_cases(Variants& variants, ast::Variants const& sy
         for (std::size_t before = 0; before < at; ++before)
             if (variants.cases[before].number == next)
                 environment_.report(Diagnostic{Code::S0008, variants.cases[at].span,
-                                               "two cases with the value " + std::to_string(next)}
-                                        .at(variants.cases[before].span, "the other one"));
+                                               fmt::format("two cases have the value {}", next)}
+                                        .at(variants.cases[before].span, "first used here"));
         variants.cases[at].number = next;
         if (!flags)
             ++next;
@@ -191,7 +193,7 @@ void SignatureResolver::variants(Declared<Variants, ast::Variants> const& declar
             if (earlier.name == variant.name.text)
                 environment_.report(
                     Diagnostic{Code::S0008, variant.name.span,
-                               "case `" + std::string(variant.name.text) + "` is declared twice"}
+                               fmt::format("case `{}` is declared twice", variant.name.text)}
                         .at(earlier.span, "first declared here"));
         made.cases.push_back(make_case(made, variant, reader));
         payload = payload || !made.cases.back().fields.empty();
@@ -209,7 +211,7 @@ void SignatureResolver::variants(Declared<Variants, ast::Variants> const& declar
         check_stored_names(environment_, stored_names(made.cases));
     if (made.cases.empty() && !declared.scope->is_poisoned(made.name))
         environment_.report(Code::P0010, made.span.empty() ? made.declaration : made.span,
-                            "`" + std::string(made.name) + "` declares no case");
+                            fmt::format("`{}` must have at least one case", made.name));
 }
 
 void SignatureResolver::trait(Declared<Trait, ast::Trait> const& declared)
@@ -225,7 +227,7 @@ void SignatureResolver::trait(Declared<Trait, ast::Trait> const& declared)
             environment_.report(Code::S0003, super->span, "a supertrait must name a trait");
         else if (trait->kind == TypeKind::dyn && implies(*trait->trait, made))
             environment_.report(Code::S2002, super->span,
-                                "trait `" + std::string(made.name) + "` builds on itself");
+                                fmt::format("trait `{}` is its own supertrait", made.name));
         else if (trait->kind == TypeKind::dyn)
             made.supertraits.push_back(trait);
     }
@@ -234,7 +236,7 @@ void SignatureResolver::trait(Declared<Trait, ast::Trait> const& declared)
             if (earlier->name == syntax->name.text)
                 environment_.report(
                     Diagnostic{Code::S0008, syntax->name.span,
-                               "method `" + std::string(syntax->name.text) + "` is declared twice"}
+                               fmt::format("method `{}` is declared twice", syntax->name.text)}
                         .at(earlier->span, "first declared here"));
         Function* method =
             make_function(environment_, *syntax, *declared.scope, FunctionKind::method);
@@ -264,7 +266,7 @@ void SignatureResolver::attach(TypeRef owner, Function* method, Span span)
             std::equal(earlier->parameters.begin(), earlier->parameters.end(),
                        method->parameters.begin(), method->parameters.end(), may_take_the_same))
             environment_.report(Diagnostic{
-                Code::S0008, span, "method `" + std::string(method->name) + "` is declared twice"}
+                Code::S0008, span, fmt::format("method `{}` is declared twice", method->name)}
                                     .at(earlier->span, "first declared here"));
     methods->push_back(method);
 }
@@ -322,13 +324,13 @@ void SignatureResolver::methods_of_trait(Declared<Impl, ast::Impl> const& declar
             known = known || wanted->name == own->name.text;
         if (known)
             continue;
-        Diagnostic problem{Code::S0001, own->name.span,
-                           "trait `" + std::string(made.trait->name) + "` has no method `" +
-                               std::string(own->name.text) + "`"};
+        Diagnostic problem{
+            Code::S0001, own->name.span,
+            fmt::format("trait `{}` has no method `{}`", made.trait->name, own->name.text)};
         if (!suggest_nearest(problem, own->name.text, method_names(*made.trait)) &&
             is_built_in(*made.trait))
-            problem.suggest("write `" +
-                            method_of_impl(environment_, made, *made.trait->methods[0]) + "`");
+            problem.suggest(fmt::format(
+                "write `{}`", method_of_impl(environment_, made, *made.trait->methods[0])));
         environment_.report(std::move(problem));
     }
 }
@@ -342,9 +344,8 @@ bool SignatureResolver::report_second_impl(Declared<Impl, ast::Impl> const& decl
             !types_overlap(earlier.type, declared.entity->type))
             continue;
         environment_.report(Diagnostic{Code::S0008, declared.syntax->trait->span,
-                                       "trait `" + trait_name(trait) +
-                                           "` is implemented twice for `" +
-                                           to_string(earlier.type) + "`"}
+                                       fmt::format("trait `{}` is implemented twice for `{}`",
+                                                   trait_name(trait), to_string(earlier.type))}
                                 .at(other.syntax->trait->span, "first implemented here"));
         return true;
     }
@@ -361,10 +362,10 @@ void SignatureResolver::impl(Declared<Impl, ast::Impl> const& declared)
     if (made.type->kind == TypeKind::error)
         return;
     if (made.type->kind == TypeKind::parameter) {
-        environment_.report(
-            Diagnostic{Code::S2001, declared.syntax->type->span, "an `impl` is for one type"}
-                .suggest("write a function: `func name[T: Trait](value: T)` is called "
-                         "`value.name()` too"));
+        environment_.report(Diagnostic{Code::S2001, declared.syntax->type->span,
+                                       "an `impl` cannot be for a bare type parameter"}
+                                .suggest("write a function instead; `func name[T: Trait](value: "
+                                         "T)` can also be called as `value.name()`"));
         for (ast::Function const* method : declared.syntax->methods)
             declared.scope->poisoned_names.insert(method->name.text);
         return;

@@ -48,7 +48,7 @@ void add_state_parts(Environment& environment, Actor& actor, Pattern& pattern, E
     } else if (pattern.kind != PatternKind::wildcard) {
         environment.report(
             Diagnostic{Code::S5001, pattern.span, "this pattern may not match"}.suggest(
-                "match it in `on_start`, and keep what it binds in `var`s"));
+                "match it in `on_start`, and store the bound values in `var` fields"));
     }
 }
 

@@ -2,6 +2,8 @@
 
 #include "semantics/declare/declarations.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 #include <string>
@@ -39,8 +41,8 @@ std::string_view one_name(Environment& environment, ast::Annotation const& annot
     bool const tag = annotation.name.text == "tag";
     environment.report(
         Diagnostic{Code::S2001, annotation.span,
-                   "`@" + std::string(annotation.name.text) + "` is not understood"}
-            .suggest(tag ? "write `@tag(7)`, a number up to " + std::to_string(max_stored_tag)
+                   fmt::format("invalid arguments for `@{}`", annotation.name.text)}
+            .suggest(tag ? fmt::format("write `@tag(7)`, with a number up to {}", max_stored_tag)
                          : "write `@was(\"old_name\")`"));
     return {};
 }
@@ -63,7 +65,7 @@ std::string_view read_stored_name(Environment& environment, ast::List<ast::Annot
         if (!found.empty())
             environment.report(
                 Diagnostic{Code::S2001, annotation.span, "this already has a stored name"}.suggest(
-                    "keep the one it was stored under first"));
+                    "keep only the name or tag that it was first stored under"));
         else
             found = one_name(environment, annotation);
     }
@@ -77,11 +79,11 @@ void check_stored_names(Environment& environment, std::vector<StoredName> const&
         auto const [entry, fresh] = taken.emplace(tag_of(one), &one);
         if (fresh || entry->second->name == one.name)
             continue;
-        environment.report(Diagnostic{Code::S0008, one.span,
-                                      "`" + std::string(one.name) +
-                                          "` is stored under the same tag as `" +
-                                          std::string(entry->second->name) + "`"}
-                               .at(entry->second->span, "the other one")
+        environment.report(Diagnostic{
+            Code::S0008, one.span,
+            fmt::format("`{}` is stored under the same tag as `{}`", one.name, entry->second->name)}
+                               .at(entry->second->span,
+                                   fmt::format("`{}` declared here", entry->second->name))
                                .suggest("give one of them another tag: `@tag(n)`"));
     }
 }

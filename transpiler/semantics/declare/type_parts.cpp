@@ -2,6 +2,8 @@
 #include "semantics/declare/type_reader.hpp"
 #include "semantics/declare/undeclared_record.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace janus::semantics {
@@ -15,7 +17,7 @@ TypeRef TypeReader::read_record(ast::RecordType const& type)
             return field;
         if (field->open) {
             environment_.unsupported(type.types[at]->span,
-                                     "a type parameter in a struct without name",
+                                     "a type parameter in an anonymous struct",
                                      "declare it: `struct Name[T] { field: T }`");
             return environment_.error_type();
         }
@@ -56,15 +58,17 @@ TypeRef TypeReader::read_dyn(ast::DynType const& type)
     if (symbol.kind != SymbolKind::trait) {
         if (symbol)
             environment_.report(
-                Diagnostic{Code::S2001, path.back().span, "`" + name + "` is not a trait"}.suggest(
-                    "`&dyn` is for traits; write `" + name + "`"));
+                Diagnostic{Code::S2001, path.back().span, fmt::format("`{}` is not a trait", name)}
+                    .suggest(fmt::format("`&dyn` is for traits; write `{}`", name)));
         else if (!context_.scope->is_poisoned(name))
-            environment_.report(Code::S0003, path.back().span, "undefined trait `" + name + "`");
+            environment_.report(Code::S0003, path.back().span,
+                                fmt::format("undefined trait `{}`", name));
         return environment_.error_type();
     }
     if (!symbol.trait->module) {
-        environment_.report(Code::S2001, path.back().span,
-                            "trait `" + name + "` has no methods that could be called");
+        environment_.report(
+            Code::S2001, path.back().span,
+            fmt::format("the built-in trait `{}` cannot be used with `&dyn`", name));
         return environment_.error_type();
     }
     return trait(*type.trait);
@@ -104,8 +108,8 @@ TypeRef TypeReader::read_one_of(ast::ManyType const& type)
         return made;
     environment_.report(
         Diagnostic{Code::S2001, type.span, "a value cannot be of several types"}.suggest(
-            errors > 0 ? "what may fail is written with `!`: `T ! E`"
-                       : "declare an `enum` with a case for each"));
+            errors > 0 ? "write a result that may fail as `T ! E`"
+                       : "declare an `enum` with a case for each type"));
     return environment_.error_type();
 }
 
@@ -133,9 +137,9 @@ TypeRef TypeReader::read_result(ast::ResultType const& type)
     bool const left_void = left->kind == TypeKind::void_;
     if (left_void != (right->kind == TypeKind::void_))
         return environment_.result(left_void ? right : left, environment_.open_error());
-    environment_.report(Diagnostic{Code::S2001, type.span,
-                                   "neither `" + to_string(left) + "` nor `" + to_string(right) +
-                                       "` is an error type"}
+    environment_.report(Diagnostic{
+        Code::S2001, type.span,
+        fmt::format("neither `{}` nor `{}` is an error type", to_string(left), to_string(right))}
                             .suggest("declare one with `error Name { … }`"));
     return environment_.error_type();
 }

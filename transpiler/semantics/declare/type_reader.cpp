@@ -6,6 +6,8 @@
 #include "semantics/environment/profile.hpp"
 #include "semantics/program/substitute.hpp"
 
+#include <fmt/format.h>
+
 #include <array>
 #include <utility>
 
@@ -99,7 +101,8 @@ TypeRef TypeReader::read(ast::Type const* type)
             environment_.report(
                 Diagnostic{Code::S2001, type->span,
                            "a `&mut` reference can only be a parameter or a `let`"}
-                    .suggest("hold the value itself, and lend it with `&mut` where it is needed"));
+                    .suggest(
+                        "store the value itself, and borrow it with `&mut` where it is needed"));
             return environment_.error_type();
         }
         return read(ast::as<ast::WrappedType>(*type).inner);
@@ -180,11 +183,11 @@ TypeRef TypeReader::read_named(ast::NamedType const& type)
         return apply(symbol, std::move(arguments), type.span);
     if (type.path.size() == 2 &&
         memory_tag(type.path[0].text, type.path[1].text) != MemoryTag::none) {
-        std::string const tag =
-            "`" + std::string(type.path[0].text) + "." + std::string(type.path[1].text) + "`";
         environment_.report(
-            Diagnostic{Code::S3002, type.span, tag + " is state of an actor, and stays there"}
-                .suggest("write the type alone: what is elsewhere is a copy"));
+            Diagnostic{Code::S3002, type.span,
+                       fmt::format("`{}.{}` can only be used for the state of an actor",
+                                   type.path[0].text, type.path[1].text)}
+                .suggest("write the type without the tag; a value outside the state is a copy"));
         return environment_.error_type();
     }
     return unknown(type.path.back().text, type.path.back().span);
@@ -195,10 +198,10 @@ bool report_hidden(Environment& environment, ModuleScope const& here, ModuleScop
 {
     if (!symbol || symbol.visible || !there.uses_visibility || there.module == here.module)
         return false;
-    environment.report(Diagnostic{Code::S4004, name.span,
-                                  "`" + std::string(name.text) + "` is not exported by `" +
-                                      module_name(there) + "`"}
-                           .at(symbol.span, "declared here, without `pub`"));
+    environment.report(
+        Diagnostic{Code::S4004, name.span,
+                   fmt::format("`{}` is not exported by `{}`", name.text, module_name(there))}
+            .at(symbol.span, "declared here, without `pub`"));
     return true;
 }
 
@@ -291,7 +294,7 @@ TypeRef TypeReader::apply(Symbol const& symbol, std::vector<TypeRef> arguments, 
         if (Profile const profile = profile_of(environment_.builtins, *structure);
             profile != Profile::core)
             need_profile(environment_, *context_.scope, profile, span,
-                         "`" + std::string(structure->name) + "`");
+                         fmt::format("`{}`", structure->name));
         if (structure == environment_.builtins.option)
             return environment_.option(arguments[0]);
         if (structure == environment_.builtins.range)
@@ -313,14 +316,14 @@ TypeRef TypeReader::apply(Symbol const& symbol, std::vector<TypeRef> arguments, 
     case SymbolKind::supervisor:
         return environment_.types.supervisor_ref(symbol.supervisor);
     case SymbolKind::actor: {
-        std::string const name{symbol.actor->name};
-        Diagnostic problem{Code::S2001, span,
-                           "`" + name + "` is an actor, not the type of a value"};
+        Diagnostic problem{
+            Code::S2001, span,
+            fmt::format("`{}` is an actor, not the type of a value", symbol.actor->name)};
         if (symbol.actor->message)
-            problem.suggest("a reference to it is `ActorRef[" + to_string(symbol.actor->message) +
-                            "]`");
+            problem.suggest(fmt::format("a reference to it is `ActorRef[{}]`",
+                                        to_string(symbol.actor->message)));
         else
-            problem.suggest("a reference to it is an `ActorRef` of its messages");
+            problem.suggest("a reference to it is an `ActorRef` of its message type");
         environment_.report(std::move(problem));
         return environment_.error_type();
     }
@@ -328,8 +331,9 @@ TypeRef TypeReader::apply(Symbol const& symbol, std::vector<TypeRef> arguments, 
         std::string const name{symbol.trait ? symbol.trait->name : std::string_view{}};
         environment_.report(
             Diagnostic{Code::S2001, span, "a trait is not the type of a value"}.suggest(
-                "write `&dyn " + name +
-                "` for any value that has it, or a type parameter: `[T: " + name + "]`"));
+                fmt::format("write `&dyn {0}` for any value that implements it, or use a type "
+                            "parameter: `[T: {0}]`",
+                            name)));
         return environment_.error_type();
     }
     }
@@ -356,9 +360,9 @@ TypeRef TypeReader::resolve_alias(AliasEntity& alias, Span span)
     if (alias.resolved)
         return alias.resolved;
     if (alias.resolving) {
-        environment_.report(
-            Diagnostic{Code::S2002, span, "`" + std::string(alias.name) + "` is defined by itself"}
-                .at(alias.span, "defined here"));
+        environment_.report(Diagnostic{
+            Code::S2002, span, fmt::format("`{}` is defined in terms of itself", alias.name)}
+                                .at(alias.span, "defined here"));
         return alias.resolved = environment_.error_type();
     }
     alias.resolving = true;
@@ -383,21 +387,19 @@ TypeRef TypeReader::wrong_count(std::string_view name, std::size_t expected, std
                                 Span span)
 {
     environment_.report(Code::S2001, span,
-                        "`" + std::string(name) + "` takes " + std::to_string(expected) +
-                            " type argument" + (expected == 1 ? "" : "s") + ", " +
-                            std::to_string(given) + " given");
+                        fmt::format("`{}` takes {} type argument{}, {} given", name, expected,
+                                    expected == 1 ? "" : "s", given));
     return environment_.error_type();
 }
 
 TypeRef TypeReader::beyond_profile(std::string_view feature, Profile profile, Span span,
                                    std::string instead)
 {
-    environment_.report(Diagnostic{
-        Code::S0100, span,
-        std::string(feature) + " requires `:" + std::string(name_of(profile)) +
-            "` profile or higher (current: `:" + std::string(name_of(context_.scope->profile)) +
-            "`)"}
-                            .suggest(std::move(instead)));
+    environment_.report(
+        Diagnostic{Code::S0100, span,
+                   fmt::format("{} requires `:{}` profile or higher (current: `:{}`)", feature,
+                               name_of(profile), name_of(context_.scope->profile))}
+            .suggest(std::move(instead)));
     return environment_.error_type();
 }
 
@@ -422,7 +424,7 @@ TypeRef TypeReader::unknown(std::string_view name, Span span, std::string help)
         candidates.push_back("Self");
     for (TypeParameter const& parameter : context_.generics)
         candidates.push_back(parameter.name);
-    Diagnostic problem{Code::S0003, span, "undefined type `" + std::string(name) + "`"};
+    Diagnostic problem{Code::S0003, span, fmt::format("undefined type `{}`", name)};
     if (!suggest_nearest(problem, name, candidates))
         problem.note("no type with this name is in scope").suggest(std::move(help));
     environment_.report(std::move(problem));

@@ -1,5 +1,7 @@
 #include "semantics/environment/built_in_traits.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <string>
 
@@ -59,16 +61,17 @@ std::string missing_impl(Environment const& environment, TypeRef type, Trait con
     if (trait == environment.builtins.comparison)
         return "return `a < b`, or `compare(a, b)`";
     if (type->kind == TypeKind::parameter)
-        return "write `[" + name + ": " + std::string(trait->name) + "]` where it is declared";
+        return fmt::format("write `[{0}: {1}]` where `{0}` is declared", name, trait->name);
     if (!declaring_module(type))
         return {};
     if (trait == environment.builtins.ord)
-        return "write `impl Ord for " + name + "` with `func compare(self, other: " + name +
-               ") -> i64`";
+        return fmt::format("write `impl Ord for {0}` with `func compare(self, other: {0}) -> i64`",
+                           name);
     if (trait == environment.builtins.hash &&
         own_operation(environment, type, environment.builtins.eq))
-        return "it has its own `eq`, so write `impl Hash for " + name +
-               "` with `func hash(self) -> i64`";
+        return fmt::format(
+            "`{0}` has its own `eq`, so write `impl Hash for {0}` with `func hash(self) -> i64`",
+            name);
     return {};
 }
 
@@ -80,27 +83,29 @@ bool check_built_in_impl(Environment& environment, Impl const& impl, Module cons
     bool const is_summable = impl.trait == environment.builtins.summable;
     if (is_summable || implies(*impl.trait, *environment.builtins.numeric)) {
         std::string const rule = is_summable ? "only numbers and durations are `Summable`"
-                                             : "only numbers are `" + trait + "`";
+                                             : fmt::format("only numbers are `{}`", trait);
         environment.report(Diagnostic{Code::S0008, span, rule}.suggest(
-            "declare a trait of your own with what it must be able to do"));
+            "declare your own trait with the methods that you need"));
         return false;
     }
     bool const own = impl.type->kind == TypeKind::unique || declaring_module(impl.type);
     if (!own) {
         environment.report(
-            Diagnostic{Code::S0008, span,
-                       "`" + type + "` is no type of this program, so `" + trait +
-                           "` is what it is"}
-                .suggest("declare a type of your own: `type Name = unique " + type + "`"));
+            Diagnostic{
+                Code::S0008, span,
+                fmt::format("cannot implement `{}` for `{}`, which this program does not declare",
+                            trait, type)}
+                .suggest(fmt::format("declare a type of your own: `type Name = unique {}`", type)));
         return false;
     }
     if (declaring_module(impl.type) && declaring_module(impl.type) != module) {
-        environment.report(
-            Diagnostic{Code::S0008, span,
-                       "`" + trait + "` of `" + type +
-                           "` can only be implemented in the file that declares it"}
-                .at(impl.type->structure ? impl.type->structure->span : impl.type->variants->span,
-                    "declared here"));
+        environment.report(Diagnostic{
+            Code::S0008, span,
+            fmt::format("`{}` can only be implemented for `{}` in the file that declares the type",
+                        trait, type)}
+                               .at(impl.type->structure ? impl.type->structure->span
+                                                        : impl.type->variants->span,
+                                   "declared here"));
         return false;
     }
     auto const open = [](TypeRef part) { return part->kind == TypeKind::parameter; };
@@ -108,10 +113,10 @@ bool check_built_in_impl(Environment& environment, Impl const& impl, Module cons
         !std::all_of(impl.type->arguments.begin(), impl.type->arguments.end(), open)) {
         std::string const name(impl.type->structure ? impl.type->structure->name
                                                     : impl.type->variants->name);
-        environment.report(
-            Diagnostic{Code::S2001, span,
-                       "`" + trait + "` goes with every `" + name + "`, not with some of them"}
-                .suggest("write `impl[T] " + trait + " for " + name + "[T]`"));
+        environment.report(Diagnostic{
+            Code::S2001, span,
+            fmt::format("`{}` must be implemented for all type arguments of `{}`", trait, name)}
+                               .suggest(fmt::format("write `impl[T] {} for {}[T]`", trait, name)));
         return false;
     }
     return true;

@@ -1,5 +1,7 @@
 #include "semantics/environment/profile.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -71,11 +73,11 @@ private:
                 return;
             }
         }
-        Diagnostic problem{Code::P0010, place, "unknown profile `" + std::string(written) + "`"};
+        Diagnostic problem{Code::P0010, place, fmt::format("unknown profile `{}`", written)};
         std::string const near{nearest_name(written, names)};
         environment_.report(problem.suggest(near.empty()
                                                 ? "the profiles are `core`, `service` and `cluster`"
-                                                : "did you mean `" + near + "`?"));
+                                                : fmt::format("did you mean `{}`?", near)));
     }
 
     void need(Profile wanted, Span span, std::string_view feature)
@@ -171,14 +173,12 @@ void need_profile(Environment& environment, ModuleScope const& scope, Profile wa
     if (inside || includes(scope.profile, wanted))
         return;
     std::string const level{name_of(wanted)};
-    Diagnostic problem{
-        Code::S0100, span,
-        std::string(feature) + " requires `:" + level +
-            "` profile or higher (current: `:" + std::string(name_of(scope.profile)) + "`)"};
+    Diagnostic problem{Code::S0100, span,
+                       fmt::format("{} requires `:{}` profile or higher (current: `:{}`)", feature,
+                                   level, name_of(scope.profile))};
     if (scope.lenient_profile)
         problem.severity = diagnostics::Severity::warning;
-    environment.report(
-        problem.suggest("upgrade to `:" + level + "` to use " + std::string(feature)));
+    environment.report(problem.suggest(fmt::format("upgrade to `:{}` to use {}", level, feature)));
 }
 
 } // namespace janus::semantics

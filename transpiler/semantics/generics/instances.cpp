@@ -124,10 +124,10 @@ bool InstanceCheck::instantiate(Module& root, Pending const& use)
     for (Instance const* user = use.inside; user; user = user->user)
         repeats += user->definition == &definition ? 1 : 0;
     if (repeats >= max_recursive_instances) {
-        problems_.report(Diagnostic{Code::S2002, use.requirement.span,
-                                    "this needs itself with a larger type, and that with a larger "
-                                    "one"}
-                             .suggest("let the type stay the same from step to step"));
+        problems_.report(
+            Diagnostic{Code::S2002, use.requirement.span,
+                       "this instantiates itself with ever larger type arguments"}
+                .suggest("use the same type arguments at each level of the recursion"));
         return false;
     }
 

@@ -34,7 +34,7 @@ public:
             return found;
         std::erase(found->notes, found->message);
         return found->suggest(need.variable.empty()
-                                  ? "say what it is filled with: `[value; count]`"
+                                  ? "give the elements an initial value: `[value; count]`"
                                   : fmt::format("give `{}` an initial value", need.variable));
     }
 

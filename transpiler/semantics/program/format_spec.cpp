@@ -1,5 +1,7 @@
 #include "semantics/program/format_spec.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 namespace {
@@ -41,16 +43,14 @@ std::string format_error(std::string_view format, TypeRef type)
     std::string_view rest = format;
     char const letter = read_letter(rest);
     if (!rest.empty())
-        return "wrong format `" + std::string(format) + "`";
+        return fmt::format("invalid format `{}`", format);
     bool const number = is_integer(type) || is_float(type);
     bool const other = type->kind == TypeKind::structure || type->kind == TypeKind::boolean ||
                        type->kind == TypeKind::variants;
     bool const whole = std::string_view("dxXbo").find(letter) != std::string_view::npos;
     bool const fits =
         letter == 0 || (letter == 's' ? !number : !other && !(whole && is_float(type)));
-    return fits ? ""
-                : "format `" + std::string(1, letter) + "` does not fit " + "`" + to_string(type) +
-                      "`";
+    return fits ? "" : fmt::format("format `{}` cannot be used with `{}`", letter, to_string(type));
 }
 
 } // namespace janus::semantics

@@ -37,7 +37,7 @@ PartVerdict json_encoding_rule(ValuePart part)
     if (type->kind == TypeKind::function)
         return reject_for_json(type, "is a function");
     if (type->kind == TypeKind::dyn || type->kind == TypeKind::extern_type)
-        return reject_for_json(type, "hides what it consists of");
+        return reject_for_json(type, "is opaque, so its fields are unknown");
     if (is_handle(type))
         return reject_for_json(type, "has a meaning only in the running program");
     return InspectPart{};
@@ -49,17 +49,19 @@ PartVerdict json_decoding_rule(ValuePart part)
     if (is_left_out_of_json(part.field) && !part.field->initial)
         return reject_for_json(type, "is not part of the JSON, and the field has no default");
     if (type->kind == TypeKind::result)
-        return reject_for_json(type, "is written without a mark that tells a value from an error");
+        return reject_for_json(type,
+                               "is written without a tag that distinguishes a value from an error");
     if (type->kind == TypeKind::option && may_be_written_as_null(type->arguments[0]))
         return reject_for_json(type, "has two values that are both written as `null`");
     if (type->kind == TypeKind::slice)
-        return reject_for_json(type, "is a view of elements that a list must hold");
+        return reject_for_json(type, "is a view, so it cannot own the decoded elements");
     bool const is_text =
         type->kind == TypeKind::open_error || type->kind == TypeKind::range ||
         type->kind == TypeKind::one_of || is_library_type(type, {"Pid"}) ||
         (type->variants && type->variants->builtin && type->variants->name == "ExitReason");
     if (is_text)
-        return reject_for_json(type, "is written as a text that does not tell the whole value");
+        return reject_for_json(type,
+                               "is written as a string from which the value cannot be restored");
     return json_encoding_rule(part);
 }
 

@@ -1,18 +1,23 @@
 #include "semantics/program/sendable.hpp"
 
-#include "diagnostics/quoted.hpp"
 #include "semantics/program/value_parts.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <vector>
 
 namespace janus::semantics {
 
-using diagnostics::quoted;
-
 namespace {
 
 using Reason = std::optional<std::string>;
+
+/// Returns the reason for rejecting a type, such as "`fn()` is a function".
+std::string rejection(TypeRef type, std::string_view reason)
+{
+    return fmt::format("`{}` {}", to_string(type), reason);
+}
 
 class Check {
 public:
@@ -43,31 +48,31 @@ bool Check::enter(void const* entity)
 
 Reason Check::of(TypeRef type)
 {
-    std::string name = quoted(to_string(type));
     switch (type->kind) {
     case TypeKind::structure:
         return of_structure(type);
     case TypeKind::variants:
         return of_variants(type);
     case TypeKind::function: // what it shares with others is seen where it is sent
-        return storable_ ? Reason(name + " is a function") : of_arguments(type);
+        return storable_ ? rejection(type, "is a function") : of_arguments(type);
     case TypeKind::one_of:
-        return storable_ ? Reason(name + " is a message of one of several protocols")
+        return storable_ ? rejection(type, "is a message of one of several protocols")
                          : of_arguments(type);
     case TypeKind::range:
-        return storable_ ? Reason(name + " is a range; store its two ends instead") : std::nullopt;
+        return storable_ ? Reason(rejection(type, "is a range; store its two ends instead"))
+                         : std::nullopt;
     case TypeKind::reference:
-        return name + " is a reference to somebody else's value";
+        return rejection(type, "is a reference to a value that it does not own");
     case TypeKind::slice:
-        return name + " is a view of somebody else's elements";
+        return rejection(type, "is a view of elements that it does not own");
     case TypeKind::dyn:
-        return name + " is a reference to a value of unknown type";
+        return rejection(type, "is a reference to a value of unknown type");
     case TypeKind::extern_type:
         if (type->extern_type->serializable)
             return std::nullopt;
-        return name + " is a C++ type that is not declared `@serializable`";
+        return rejection(type, "is a C++ type that is not declared `@serializable`");
     case TypeKind::supervisor_ref:
-        return name + " is a supervisor; send its children instead";
+        return rejection(type, "is a supervisor; send its children instead");
     default:
         return of_arguments(type);
     }
@@ -90,8 +95,8 @@ template <class Fields> Reason Check::of_fields(Fields const& fields, std::strin
         if (Reason reason = of(field.type)) {
             bool positional = field.name.empty() || (field.name[0] >= '0' && field.name[0] <= '9');
             if (positional)
-                return "in " + quoted(owner) + ": " + *reason;
-            return "field " + quoted(field.name) + " of " + quoted(owner) + ": " + *reason;
+                return fmt::format("in `{}`: {}", owner, *reason);
+            return fmt::format("field `{}` of `{}`: {}", field.name, owner, *reason);
         }
     }
     return std::nullopt;
@@ -102,15 +107,15 @@ Reason Check::of_structure(TypeRef type)
     Struct const& structure = *type->structure;
     if (structure.builtin) {
         if (structure.name == "Task")
-            return quoted(to_string(type)) + " is a running task";
+            return rejection(type, "is a running task");
         if (structure.name == "Iter")
-            return quoted(to_string(type)) + " goes through elements that somebody else holds";
+            return rejection(type, "iterates over elements that it does not own");
         if (structure.name == "ActorRef") // its protocol is checked where it is declared
-            return storable_ ? Reason(quoted(to_string(type)) + " may name an actor that ends with "
-                                                                "the process")
+            return storable_ ? Reason(rejection(
+                                   type, "may refer to an actor that does not outlive the process"))
                              : std::nullopt;
         if (storable_ && (is_handle(type) || structure.name == "Pid"))
-            return quoted(to_string(type)) + " ends with the process";
+            return rejection(type, "does not outlive the process");
     }
     if (Reason reason = of_arguments(type))
         return reason;
@@ -126,7 +131,7 @@ Reason Check::of_variants(TypeRef type)
     if (!enter(&variants))
         return std::nullopt;
     for (Case const& case_ : variants.cases) {
-        std::string owner = std::string{variants.name} + "." + std::string{case_.name};
+        std::string const owner = fmt::format("{}.{}", variants.name, case_.name);
         if (Reason reason = of_fields(case_.fields, owner))
             return reason;
     }
@@ -156,8 +161,8 @@ std::optional<std::string> why_not_grain_key(TypeTable& types, TypeRef type)
     return find_rejected_part(types, type, [](ValuePart part) -> PartVerdict {
         if (part.type->kind != TypeKind::extern_type)
             return InspectPart{};
-        return RejectPart{quoted(to_string(part.type)) +
-                          " is a C++ type, whose encoding changes with its class version"};
+        return RejectPart{
+            rejection(part.type, "is a C++ type, whose encoding changes with its class version")};
     });
 }
 
