@@ -138,7 +138,8 @@ TEST_CASE_METHOD(Recursion, "types of two files may not contain each other")
     field(left, 0).type = type(right);
     CHECK(problems().empty());
     field(right, 0).type = type(left);
-    CHECK(problems() == Texts{"`Left` and `Right` of another file contain each other by value"});
+    CHECK(problems() ==
+          Texts{"`Left` and `Right` contain each other by value, but are in different files"});
 }
 
 TEST_CASE_METHOD(Recursion, "a long chain of types is walked once, and without the stack")
