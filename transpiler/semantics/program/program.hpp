@@ -6,6 +6,7 @@
 
 #include "semantics/program/access.hpp"
 #include "semantics/program/expression.hpp"
+#include "semantics/program/pattern.hpp"
 #include "semantics/program/type.hpp"
 #include "source/source_file.hpp"
 #include "source/span.hpp"
