@@ -90,7 +90,7 @@ void Analysis::make_modules()
     }
 }
 
-/// `use m.{a, b}`; names of `m` that are not exported cannot be chosen if it exports any.
+/// Imports the names of `use m.{a, b}`. If `m` exports any name, only exported names are allowed.
 void Analysis::select(ModuleScope& scope, ast::Import const& import, ModuleScope& target)
 {
     for (ast::Name const& name : import.names) {
@@ -183,7 +183,7 @@ void Analysis::link(ModuleScope& scope, ModuleInput const& input)
         symbol.module = &target;
         symbol.span = import.syntax->span;
         if (!import.syntax->names.empty())
-            continue; // chosen when the modules have declared their names
+            continue; // `select_names` imports these once all modules have declared their names.
         std::string_view name =
             import.syntax->path.empty() ? std::string_view{} : import.syntax->path.back().text;
         if (import.syntax->alias)
@@ -200,7 +200,7 @@ void Analysis::link(ModuleScope& scope, ModuleInput const& input)
         }
 }
 
-/// A name declared by two sibling modules could mean either.
+/// Reports names that two sibling modules both declare, because their uses would be ambiguous.
 void Analysis::report_sibling_clashes()
 {
     for (std::size_t at = 0; at < inputs_.size(); ++at)
@@ -258,7 +258,7 @@ void Analysis::check_bodies()
     settle_receivers(environment_);
 }
 
-/// The program begins here, so nobody passes arguments, and only an exit code can come back.
+/// Checks that `main` has no parameters, and returns either an exit code or nothing.
 void Analysis::check_main(Function const& main)
 {
     if (!main.parameters.empty())
@@ -277,7 +277,8 @@ void Analysis::check_main(Function const& main)
                                 .suggest("return an integer, or nothing"));
 }
 
-/// Imports first; sibling modules that use each other keep the order they were given in.
+/// Sorts the modules so that imports precede their importers. Siblings import each other, so their
+/// order follows from the order of the input.
 void Analysis::order_modules()
 {
     std::vector<Module*> open;

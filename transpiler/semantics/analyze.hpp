@@ -1,5 +1,5 @@
-//! The semantic phase: parsed modules in, a checked Program out. Pure: reads no file, keeps no
-//! state.
+//! The semantic phase, which turns parsed modules into a checked `Program`. It reads no files and
+//! keeps no state.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -13,8 +13,8 @@
 
 namespace janus::semantics {
 
-/// An import of a module and what it resolved to; `module` is -1 for foreign headers and for the
-/// standard library, whose part `library` names then ("math").
+/// An import and its target. `module` is an index into the input modules, or -1 for a foreign
+/// header and for the standard library. `library` names the library module, for example "math".
 struct ResolvedImport {
     ast::Import const* syntax = nullptr;
     int module = -1;
@@ -25,13 +25,13 @@ struct ModuleInput {
     std::string path; // "chat/room"
     ast::Module const* syntax = nullptr;
     std::vector<ResolvedImport> imports;
-    bool sibling = false; // named together with the others: one program
-    bool entry = false;   // its main (or file-level statements) runs
-    bool to_emit = false; // C++ is wanted for it
+    bool sibling = false; // named on the command line with others that form one program
+    bool entry = false;   // its `main`, or its file-level statements, start the program
+    bool to_emit = false; // C++ is generated for it
 };
 
-/// Problems go to `diagnostics`; the Program is complete only if there was no error. Modules may
-/// come in any order, imports must be free of cycles (the loader reports those).
+/// Checks the modules and reports problems to `diagnostics`. The program is complete only if there
+/// was no error. The modules may come in any order. The loader must have rejected import cycles.
 std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
                                  AnalyzeOptions const& options,
                                  diagnostics::Diagnostics& diagnostics);

@@ -26,7 +26,7 @@ bool is_callable(Symbol const& symbol)
     }
 }
 
-/// Methods of the language's own types that the prelude does not declare.
+/// Returns the methods of built-in types that the prelude does not declare.
 Names methods_without_declaration(Environment const& environment, TypeRef type)
 {
     Builtins const& known = environment.builtins;
@@ -54,7 +54,7 @@ Names callable_names(ModuleScope const& scope)
     names.insert(names.end(), {"print", "println", "eprint", "eprintln", "print_int", "assert",
                                "min", "max", "abs", "Some", "Ok", "Err", "channel", "whereis",
                                "send", "send_after", "try_send"});
-    // A misspelt keyword reads as a call.
+    // A misspelt keyword is parsed as a call.
     names.insert(names.end(), {"spawn", "return", "while", "match", "break", "continue", "unless",
                                "defer", "await", "func", "struct", "enum"});
     return names;

@@ -1,5 +1,5 @@
-//! Candidates for "did you mean", where a name is not declared. Only names that fit the place are
-//! offered: a function where something is called, a trait as a bound.
+//! Collects the candidates for "did you mean" when a name is not declared. Only names that suit the
+//! position are offered, such as functions for a call and traits for a bound.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
@@ -11,7 +11,7 @@ namespace janus::semantics {
 
 using Names = std::vector<std::string_view>;
 
-/// The names of a scope, and of those it looks into, whose symbol passes the test.
+/// Returns the names that are visible in the scope and whose symbol passes the test.
 template <class Test> Names names_where(ModuleScope const& scope, Test const& test)
 {
     Names names;
@@ -22,26 +22,27 @@ template <class Test> Names names_where(ModuleScope const& scope, Test const& te
     return names;
 }
 
-/// Types and cases begin with a capital letter.
+/// Returns whether the name begins with a capital letter, as the names of types and cases do.
 bool begins_like_type(std::string_view name);
 
-/// Functions, and what is called like one.
+/// Returns the names of functions, and other words that are written like a call.
 Names callable_names(ModuleScope const& scope);
 
-/// Whether a call of this name could be one of them; the language's own have no symbol.
+/// Returns whether the name is among `callable_names`, which include intrinsics without a symbol.
 bool is_callable_name(ModuleScope const& scope, std::string_view name);
 
-/// Names of values. A type is meant only where the name is written like one.
+/// Returns the names of values. Types are included only if `wanted` begins with a capital letter.
 Names value_names(ModuleScope const& scope, std::string_view wanted);
 
-/// Fields and methods of a value of this type.
+/// Returns the names of the fields and methods of a value of this type.
 Names member_names(Environment& environment, TypeRef type);
 
-/// The type a written bound or the `Trait` of an impl names is no trait.
+/// Reports that a bound, or the trait position of an `impl`, does not name a trait. The message is
+/// `problem` unless the name is undefined.
 void report_no_trait(Environment& environment, ModuleScope const& scope, ast::Type const& written,
                      std::string_view problem);
 
-/// Parameters a caller may name.
+/// Returns the names that a caller may use for named arguments.
 Names parameter_names(std::vector<Local*> const& parameters);
 
 } // namespace janus::semantics

@@ -10,7 +10,7 @@ namespace janus::semantics {
 
 namespace {
 
-/// The case that an arm names; none for a number or a name for any message.
+/// Returns the case that an arm matches, or an empty name for a literal or a catch-all binding.
 ast::Name named_case(ModuleScope const& scope, ast::ReceiveArm const& arm)
 {
     auto const* path = ast::get_if<ast::PathPattern>(arm.pattern);
@@ -31,7 +31,7 @@ ast::Name first_case(ModuleScope const& scope, ast::Actor const& actor)
     return {};
 }
 
-/// The message type that has this case.
+/// Returns the name of a message type that has this case, or an empty string.
 std::string_view protocol_with(ModuleScope const& scope, std::string_view name)
 {
     Names const found = names_where(scope, [name](Symbol const& symbol) {

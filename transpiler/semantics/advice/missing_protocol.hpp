@@ -1,11 +1,11 @@
-//! An actor whose `receive` names cases of a message type, though the actor names no such type.
+//! Detects an actor whose `receive` matches cases although the actor declares no message type.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 
-/// Reports S2002 for it, with the type that was meant if there is one. False if nothing is amiss.
+/// Reports S2002 for such an actor, and suggests a message type. Returns whether it has reported.
 bool report_missing_protocol(Environment& environment, ModuleScope const& scope,
                              ast::Actor const& actor);
 

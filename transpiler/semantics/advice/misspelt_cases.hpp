@@ -1,15 +1,15 @@
-//! A pattern's new name takes every value. One that is nearly the name of a case was meant to be
-//! it, or a constant.
+//! Detects patterns that bind a new variable, and so match every value, where the programmer
+//! probably meant a case or a constant.
 #pragma once
 
 #include "semantics/advice/candidates.hpp"
 
 namespace janus::semantics {
 
-/// The cases a pattern for the type can name.
+/// Returns the names of the cases that a pattern for this type can match.
 Names case_names(TypeRef type);
 
-/// Whether the name begins like a case and nearly is one of the type's.
+/// Returns whether the name begins with a capital letter and resembles a case of the type.
 bool is_misspelt_case(std::string_view name, TypeRef scrutinee);
 
 /// A variable that a pattern binds, with the names that were visible there.

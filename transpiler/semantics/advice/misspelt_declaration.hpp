@@ -1,5 +1,5 @@
-//! Declarations whose first word is misspelt or belongs to another language: `strct Point { … }`
-//! and `def f() do … end` read as calls of `strct` and `def`.
+//! Detects declarations whose keyword is misspelt or comes from another language. The parser reads
+//! `strct Point { … }` and `def f() do … end` as calls of `strct` and `def`.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
@@ -8,8 +8,8 @@
 
 namespace janus::semantics {
 
-/// The problem of a file-level statement that is such a declaration; nothing if it is none. The
-/// name it declares counts as lost from now on.
+/// Returns the error for a file-level statement that is such a declaration, and nothing otherwise.
+/// Poisons the declared name, so that its uses cause no further errors.
 std::optional<Diagnostic> misspelt_declaration(ast::Stmt const& statement, ModuleScope& scope);
 
 } // namespace janus::semantics

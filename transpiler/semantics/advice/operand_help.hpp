@@ -1,14 +1,14 @@
-//! Advice for values that do not go with the operation they are used in.
+//! Help texts for operands whose types do not suit their operator.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 
-/// How to take out what an option or a result holds; empty for other types.
+/// Returns advice on how to unwrap an option or a result, or an empty string for other types.
 std::string unwrap_help(TypeRef type);
 
-/// Advice on how the operator can combine the two types; empty if there is none.
+/// Returns advice on how to make the operator accept the two types, or an empty string.
 std::string operand_help(Environment const& environment, BinaryOp op, TypeRef left, TypeRef right);
 
 } // namespace janus::semantics

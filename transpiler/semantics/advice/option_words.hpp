@@ -1,4 +1,4 @@
-//! Settings that are one word of a few: a supervisor's options, an annotation's arguments.
+//! Reads the literal settings in a supervisor's options and in the arguments of annotations.
 #pragma once
 
 #include "syntax/ast.hpp"
@@ -11,15 +11,15 @@
 
 namespace janus::semantics {
 
-/// The bare or dotted word a value is: `reject`, `.reject`; empty if it is something else.
+/// Returns the word in a value such as `reject` or `.reject`, or an empty string for other values.
 std::string_view option_word(ast::Expr const* value);
 
-/// For a message: "`a`, `b` or `c`", each word with `prefix` in front.
+/// Formats the words as "`a`, `b` or `c`" for a message, each with `prefix` in front.
 std::string option_choices(std::vector<std::string_view> const& words,
                            std::string_view prefix = "");
 
-/// The milliseconds that `1500` or `30.seconds` say; nothing if it is no such literal, or too
-/// large.
+/// Returns the milliseconds of a literal such as `1500` or `30.seconds`. Returns nothing for any
+/// other expression, and on overflow.
 std::optional<std::int64_t> literal_milliseconds(ast::Expr const* value);
 
 } // namespace janus::semantics

@@ -1,4 +1,4 @@
-//! Parameters written without a type, whose values are used as if they had one.
+//! Explains errors that arise because a parameter was written without a type.
 #pragma once
 
 #include "semantics/environment/symbols.hpp"
@@ -9,8 +9,8 @@
 
 namespace janus::semantics {
 
-/// "`a` and `b` have no type", if some of these types are those of such parameters; each is
-/// complained about once.
+/// Returns the error "`a` and `b` have no type" if any type in `used` is that of an untyped
+/// parameter. Binds their inference variables to `error`, so that they are not reported again.
 std::optional<diagnostics::Diagnostic> report_untyped(Inference& inference,
                                                       LocalScopes const& scopes,
                                                       std::vector<TypeRef> const& used,

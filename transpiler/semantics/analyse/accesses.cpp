@@ -31,7 +31,7 @@ bool holds_callbacks(TypeRef type)
            std::ranges::any_of(type->arguments, holds_callbacks);
 }
 
-/// Returns whether the program may say how values of this type are compared, hashed or printed.
+/// Returns whether the program may define how values of this type are compared, hashed or printed.
 bool may_have_impls(TypeRef type)
 {
     bool const is_declared = (type->kind == TypeKind::structure && !type->structure->builtin) ||

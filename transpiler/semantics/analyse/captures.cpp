@@ -45,8 +45,8 @@ private:
     };
     struct Made {
         Closure* closure = nullptr;
-        Local const* holder = nullptr; // the only one that has it, as far as is known
-        bool borrowed = false;         // to the library, which does not keep it
+        Local const* holder = nullptr; // the local or parameter that holds the closure, if known
+        bool borrowed = false;         // passed to a library function that does not keep it
         bool changes_self = false;
     };
     void use(Local& local);
@@ -59,14 +59,14 @@ private:
     Program& program_;
     diagnostics::Diagnostics& diagnostics_;
     std::vector<Frame> frames_;
-    std::unordered_map<Local const*, std::size_t>
-        owners_; // how many closures deep, if any, it was bound
+    /// How many closures surround the declaration of each local.
+    std::unordered_map<Local const*, std::size_t> owners_;
     std::unordered_set<Local*> captured_;
     std::unordered_set<Local const*> changed_;
     Local const* holder_ = nullptr; // the local that the closure visited next goes into
     bool borrowed_ = false;         // the closure visited next is an argument of the library
     std::vector<Made> made_;
-    std::unordered_set<Local const*> kept_; // those whose value is used for more than a call
+    std::unordered_set<Local const*> kept_; // locals that are used other than by calling them
     std::vector<std::pair<Local const*, Local const*>> passed_; // an argument and its parameter
 };
 
@@ -75,7 +75,7 @@ void CaptureFinder::use(Local& local)
     if (frames_.empty() || local.kind == LocalKind::state ||
         local.kind == LocalKind::actor_parameter)
         return;
-    auto owner = owners_.find(&local); // not found: bound around all closures
+    auto owner = owners_.find(&local); // not found if it is declared outside all closures
     std::size_t depth = owner == owners_.end() ? 0 : owner->second;
     for (std::size_t i = frames_.size(); i > depth; --i) {
         Frame& frame = frames_[i - 1];
@@ -116,7 +116,8 @@ void CaptureFinder::visit_closure(Closure& closure)
     frames_.pop_back();
 }
 
-/// A function that is passed on is kept if the callee does more than call it.
+/// Visits one argument. A function that is passed as an argument is kept if the callee does more
+/// than call it.
 void CaptureFinder::visit_argument(Call& call, std::size_t at)
 {
     Expr*& argument = call.arguments[at];
@@ -206,8 +207,8 @@ void CaptureFinder::find_kept()
     }
 }
 
-/// A method works on the place it is called on, and so do its closures; one that somebody may keep
-/// has a copy instead, which it cannot change.
+/// Lets closures borrow the `self` of their method. A closure that may outlive the call gets a copy
+/// instead, and it is an error to change that copy.
 void CaptureFinder::borrow_self()
 {
     for (Made const& made : made_) {
@@ -226,7 +227,7 @@ void CaptureFinder::borrow_self()
     }
 }
 
-/// A closure refers to a `&mut` parameter, so it must end before its function does.
+/// Reports the closures that capture a `&mut` reference and may outlive it.
 void CaptureFinder::refuse_kept_references()
 {
     std::unordered_set<Local const*> reported;

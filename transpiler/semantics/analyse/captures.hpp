@@ -1,13 +1,13 @@
-//! Captures: the variables that closures take from the functions around them. Fills `captures` of
-//! every closure, in the order of first use, and marks the locals that must live in a cell both
-//! sides share: those that are captured and changed after their initialisation, by either side.
-//! Everything else is copied when the closure is made, but a method's `self`: that is a reference
-//! already. Says of every closure whether somebody may keep it.
+//! Finds the variables that closures capture from the functions around them.
 //!
-//! State and constructor parameters of an actor are not captured: they are reached through the
-//! actor. A nested function never captures itself, though it may call itself; what it captures its
-//! outer closures capture too. A `&mut` reference cannot be captured: S6001. Not
-//! thread-safe for one program.
+//! The pass fills in `Closure::captures`, in the order of first use, and `Closure::kept`. A local
+//! that is captured and also changed after its initialisation is marked to live in a cell, which
+//! the closure shares with its function. Other locals are copied when the closure is created,
+//! except for a method's `self`, which a closure may borrow.
+//!
+//! The state and the parameters of an actor are not captured, because closures reach them through
+//! the actor. A nested function may call itself without capturing itself. Whatever a closure
+//! captures, the closures around it capture too. Not thread-safe for one program.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -15,9 +15,10 @@
 
 namespace janus::semantics {
 
+/// Runs the pass. Reports S6001 for a closure that may outlive a `&mut` reference that it uses.
 void find_captures(Program& program, diagnostics::Diagnostics& diagnostics);
 
-/// Whether this argument is a function that the library only calls, and is done with at the end.
+/// Returns whether argument `at` is a callback that the library does not keep after the call.
 bool is_borrowed(Call const& call, std::size_t at);
 
 } // namespace janus::semantics

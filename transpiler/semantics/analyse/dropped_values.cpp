@@ -35,7 +35,7 @@ Diagnostic lost_error(DroppedValue const& dropped)
         return warning(
             fmt::format("this `{}` may contain an error, which is ignored", to_string(value.type)),
             "take the value apart and handle the error, or write `_ = …` to ignore it");
-    // `d.ask(.Open) catch …` of a `Reply[T ! E]`: what was asked may have failed as well.
+    // `d.ask(.Open) catch …` with a `Reply[T ! E]` handles the error of the ask, but not the `E`.
     if (value.kind == ExprKind::catch_ || value.kind == ExprKind::propagate)
         return warning(
             "the result of this expression may also be an error, which is ignored",

@@ -108,7 +108,7 @@ void ExclusivityCheck::check_loan(Expr const& call, Expr const& argument, Path c
                 .suggest("pass the position or key, and let the function use the variable"));
 }
 
-/// Looks at a `let` that refers to a place for the rest of its block.
+/// Checks a `let` that refers to a place against the accesses in the rest of its block.
 void ExclusivityCheck::check_scope(Block& block, std::size_t statement)
 {
     if (block.statements[statement]->kind != StmtKind::let)

@@ -218,7 +218,7 @@ public:
     }
 
     Accesses found;
-    /// What the code that made a function may do while the function waits, as a task for example.
+    /// What the code that created a function value may do while that function waits in a task.
     Accesses of_makers;
     bool has_waiting = false; // Some function value waits.
 

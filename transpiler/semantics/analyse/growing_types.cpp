@@ -10,15 +10,15 @@ namespace janus::semantics {
 
 namespace {
 
-/// One type parameter becomes (part of) another one.
+/// An edge of the graph: a type parameter is used in the argument for the parameter `to`.
 struct Flow {
     std::uint64_t to = 0;
     bool grows = false;
     Span place;
 };
 
-/// Parameters are nodes, uses of generic functions and types the edges. Types grow for ever if a
-/// circle has an edge where they grow.
+/// A graph whose nodes are type parameters and whose edges are uses of generic functions and types.
+/// Instantiation never ends if a cycle contains an edge that `grows`.
 class Flows final : public Visitor {
 public:
     using Visitor::visit;
@@ -34,7 +34,7 @@ public:
         for_each_child(*slot, *this);
     }
 
-    /// `T` goes into the parameter `to`; so do the arguments of types inside of it.
+    /// Adds an edge to `to` from every type parameter that occurs in `type`.
     void add(TypeRef type, std::uint64_t to, Span place)
     {
         std::set<std::uint64_t> inside;
@@ -43,7 +43,7 @@ public:
             flows_[from].push_back({to, type->kind != TypeKind::parameter, place});
     }
 
-    /// The types that a field of this type needs.
+    /// Adds the edges for all generic types that the type of a field mentions.
     void uses(TypeRef type, Span place)
     {
         Struct const* const structure =

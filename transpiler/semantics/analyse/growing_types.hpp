@@ -1,5 +1,5 @@
-//! Generic functions and types that need themselves with ever larger types, `f[[T]]` for `f[T]`:
-//! C++ would never end making them. S2002. Pure but for the diagnostics.
+//! Detects generic functions and types that instantiate themselves with ever larger type arguments,
+//! such as an `f[T]` that calls `f[[T]]`. The C++ compiler would never finish instantiating them.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -7,6 +7,7 @@
 
 namespace janus::semantics {
 
+/// Reports S2002 for each use that makes a type argument grow in a cycle.
 void reject_growing_types(Program& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

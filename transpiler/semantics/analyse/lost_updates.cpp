@@ -18,14 +18,14 @@ using diagnostics::Diagnostic;
 
 namespace {
 
-/// Code that runs at the same time as other code: a task, or the code that starts it.
+/// Code that runs concurrently with other code: a task, or the code that starts tasks.
 struct ConcurrentCode {
-    Closure const* task = nullptr; // null: the code around
+    Closure const* task = nullptr; // null for the code that starts the tasks
     Changes changes;
-    bool many = false;            // started in a loop
-    std::set<Local const*> fresh; // variables that each round of the loop has for itself
+    bool many = false;            // several instances may run, as when it is started in a loop
+    std::set<Local const*> fresh; // variables that are new in each iteration of that loop
 
-    /// A task copies what it does not share.
+    /// Returns whether this code can access the variable of the place.
     bool reaches(ChangedPlace const& place) const
     {
         if (!task || place.global || place.local->kind == LocalKind::state)
@@ -36,7 +36,7 @@ struct ConcurrentCode {
     }
 };
 
-/// The tasks that a nursery or, outside of nurseries, a function starts itself.
+/// Collects the tasks that one nursery starts, or that one function starts outside any nursery.
 class TaskCollector final : public ChangeCollector {
 public:
     TaskCollector(FunctionChanges const& functions, bool in_nursery)
@@ -101,7 +101,7 @@ private:
     std::vector<ConcurrentCode> branches_;
 };
 
-/// `orders[…].count`.
+/// Formats a place for a message, for example as `orders[…].count`.
 std::string text_of(Expr const& place)
 {
     switch (place.kind) {
@@ -161,10 +161,10 @@ private:
     void warn_of_update(WaitingUpdate const& update, std::string_view others);
 
     FunctionChanges functions_;
-    std::set<ChangedPlace> by_actors_; // module-level variables
-    Changes of_globals_;               // by anybody
+    std::set<ChangedPlace> by_actors_; // module-level variables that actors change
+    Changes of_globals_;               // updates of module-level variables by any code
     diagnostics::Diagnostics& diagnostics_;
-    std::map<std::pair<std::uint32_t, std::uint32_t>, Diagnostic> lost_; // by place in the source
+    std::map<std::pair<std::uint32_t, std::uint32_t>, Diagnostic> lost_; // keyed by source position
 };
 
 void LostUpdates::warn_of_update(WaitingUpdate const& update, std::string_view others)
@@ -180,8 +180,8 @@ void LostUpdates::warn_of_update(WaitingUpdate const& update, std::string_view o
     lost_.emplace(std::pair{update.span.file, update.span.begin}, std::move(problem));
 }
 
-/// An actor handles one message at a time. What runs beside that are tasks outside of nurseries,
-/// which may outlive the message that started them, and `@reentrant` arms.
+/// Checks one actor. It handles one message at a time, so only `@reentrant` arms and tasks outside
+/// nurseries, which may outlive their message, run concurrently with a handler.
 void LostUpdates::visit(Actor& actor)
 {
     std::vector<ConcurrentCode> branches(1);

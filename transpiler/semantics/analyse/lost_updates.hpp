@@ -1,6 +1,6 @@
-//! Warns of `total += f()` where `f` waits and somebody else may change `total` meanwhile: what
-//! that one added is lost (W0015). Somebody else is another task, or a `@reentrant` arm. After
-//! captures and suspension are known. Not thread-safe for one program.
+//! Detects lost updates. `total += f()` reads `total` before `f` waits, so it overwrites what
+//! another task, another actor or a `@reentrant` arm writes meanwhile. Not thread-safe for one
+//! program.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -8,6 +8,7 @@
 
 namespace janus::semantics {
 
+/// Reports W0015 for each such update. Call it once captures and suspension are known.
 void warn_of_lost_updates(Program& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

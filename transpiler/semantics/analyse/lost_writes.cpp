@@ -290,7 +290,7 @@ void LostWriteFinder::visit(Expr*& slot)
             return;
         for (Expr const* argument : changed_arguments(call))
             assigned_ = changed_local(*argument);
-        // A result may tell what the call has done.
+        // A call whose result is used counts as a read, because the result may reveal the write.
         if (call.type->kind != TypeKind::void_)
             assigned_ = outer;
     }

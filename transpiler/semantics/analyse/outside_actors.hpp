@@ -1,5 +1,5 @@
-//! `monitor`, `link` and `trap_exits` are for actors: who is told needs a mailbox. In `main` and in
-//! tests they would do nothing, so they are S2001 there.
+//! `monitor`, `link` and `trap_exits` deliver notifications to the caller's mailbox, so they would
+//! have no effect outside an actor.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -7,6 +7,7 @@
 
 namespace janus::semantics {
 
+/// Reports S2001 for each call of these functions directly in `main` or in a test.
 void check_outside_actors(Program& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

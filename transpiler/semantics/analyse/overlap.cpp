@@ -13,12 +13,12 @@ namespace janus::semantics {
 
 namespace {
 
-/// One way in which the path of an access may meet the path of a place.
+/// One way in which the path of an access may overlap the path of a place.
 struct PathOverlap {
     Access::Kind kind{};
-    std::size_t first = 0; // The access takes the place's steps from this one
-    std::size_t end = 0;   // up to, but not including, this one.
-    bool diverges = false; // It then takes a step that the place does not.
+    std::size_t first = 0; // first step of the place that the access also takes
+    std::size_t end = 0;   // one past the last such step
+    bool diverges = false; // The access then takes a step that the place does not.
 };
 using OverlapTest = std::function<bool(Path const& place, PathOverlap const&)>;
 
@@ -73,7 +73,7 @@ bool overlaps(Access const& access, Path const& place, OverlapTest const& test)
     Path const& path = access.path;
     if (is_same_variable(path, place))
         return overlaps_at(access, 0, place, 0, test);
-    // What lies behind a view is also recorded as a path of its own.
+    // The part of a path after a view is also recorded as a separate path, which is tested instead.
     if (path.has(PathStep::Kind::view))
         return false;
     std::size_t const length = place.steps.size();
@@ -116,7 +116,7 @@ bool any_overlaps(Program const& program, Accesses const& code, Path const& plac
         return true;
     if (!is_non_local(place) && !(place.local && place.local->has_alias))
         return false;
-    // The programs that use a library may reach whatever they lend to it, and its variables.
+    // A program that uses this library may access its variables and anything that it passes in.
     if ((code.calls_values || code.waits) && !program.is_whole() &&
         (place.global || begins_at_reference(place)) && test(place, {Access::Kind::write}))
         return true;

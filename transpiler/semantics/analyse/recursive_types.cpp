@@ -17,13 +17,13 @@ using diagnostics::Diagnostic;
 
 namespace {
 
-/// A struct or an enum of the user.
+/// A struct or an enum in the containment graph.
 struct Node {
     Entity* entity = nullptr;
-    Variants* variants = nullptr; // null: a struct
+    Variants* variants = nullptr; // null for a struct
     std::vector<TypeParameter> const* generics = nullptr;
     std::vector<Field*> fields;
-    std::size_t component = 0; // nodes that contain each other by value have the same
+    std::size_t component = 0; // equal for nodes that contain each other by value
     bool contains_itself = false;
 };
 
@@ -38,8 +38,8 @@ public:
 
 private:
     void add_nodes(Program& program);
-    /// Calls `found` for every user's type, and `parameter` for every type parameter, that a value
-    /// of `type` contains at this level.
+    /// Calls `found` for every node, and `parameter` for every type parameter, that a value of
+    /// `type` contains directly and by value.
     template <class Found, class Parameter>
     void contents(TypeRef type, Found const& found, Parameter const& parameter) const;
     std::set<std::size_t> contents(TypeRef type) const;
@@ -55,8 +55,8 @@ private:
     diagnostics::Diagnostics& diagnostics_;
     std::vector<Node> nodes_;
     std::map<Entity const*, std::size_t> indices_;
-    std::vector<std::vector<std::size_t>> members_; // of each component
-    /// Type parameters that a value contains by value: (node, position).
+    std::vector<std::vector<std::size_t>> members_; // the nodes of each component
+    /// The type parameters that a type contains by value, as pairs of node and parameter position.
     std::set<std::pair<std::size_t, std::size_t>> held_;
 };
 
@@ -109,7 +109,7 @@ void Containment::contents(TypeRef type, Found const& found, Parameter const& pa
                                ? static_cast<Entity const*>(type->structure)
                                : type->variants;
     auto index = indices_.find(entity);
-    if (index == indices_.end()) // the prelude's: their elements are elsewhere
+    if (index == indices_.end()) // The prelude's containers store their elements elsewhere.
         return;
     found(index->second);
     for (std::size_t i = 0; i < type->arguments.size(); ++i) {
@@ -126,7 +126,7 @@ std::set<std::size_t> Containment::contents(TypeRef type) const
     return nodes;
 }
 
-/// The nodes whose fields name a node.
+/// Returns, for each node, the nodes whose fields mention it.
 std::vector<std::set<std::size_t>> Containment::users() const
 {
     std::vector<std::set<std::size_t>> users(nodes_.size());
@@ -147,8 +147,8 @@ std::vector<std::set<std::size_t>> Containment::users() const
     return users;
 }
 
-/// `struct Pair[A, B] { a: A, rest: [B] }` contains an A by value, but no B. What a type holds may
-/// tell more about those that name it, so that these are looked at once more.
+/// Fills in `held_` by a fixed point. `struct Pair[A, B] { a: A, rest: [B] }` contains an `A` by
+/// value, but no `B`. Whenever the result for a type grows, the types that mention it are redone.
 void Containment::find_held_parameters()
 {
     std::vector<std::set<std::size_t>> const users = this->users();
@@ -176,7 +176,7 @@ void Containment::find_held_parameters()
     }
 }
 
-/// Types that contain themselves or each other by value, not through boxes.
+/// Groups the types that contain each other by value. Boxed fields do not count.
 void Containment::find_components()
 {
     std::vector<std::size_t> all;
@@ -188,7 +188,7 @@ void Containment::find_components()
     find_cycles(all);
 }
 
-/// Takes one component apart, after some of its fields were boxed.
+/// Splits one component into strongly connected components, ignoring the fields boxed so far.
 void Containment::find_cycles(std::vector<std::size_t> const& among)
 {
     std::size_t const whole = among.empty() ? 0 : nodes_[among.front()].component;
@@ -237,7 +237,7 @@ bool Containment::leads_back(Field const& field, std::size_t owner) const
     });
 }
 
-/// Whether something was boxed.
+/// Boxes the fields of the node that lead back to it. Returns whether it has boxed any.
 bool Containment::box(std::size_t index)
 {
     Node& node = nodes_[index];
@@ -248,7 +248,7 @@ bool Containment::box(std::size_t index)
         if (node.variants)
             node.variants->recursive = true;
         else if (field->type->kind != TypeKind::option)
-            continue; // nothing would end it
+            continue; // Only an optional field can end the recursion of a struct.
         field->boxed = changed = true;
     }
     return changed;
@@ -307,7 +307,7 @@ void Containment::run()
         if (nodes_[i].variants)
             box(i);
     }
-    find_components(); // what is left now has no enum in it
+    find_components(); // The remaining cycles consist of structs only.
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
         if (!nodes_[i].variants && nodes_[i].contains_itself && box(i))
             find_cycles(std::vector<std::size_t>{members_[nodes_[i].component]});

@@ -1,7 +1,8 @@
-//! Types that contain themselves by value, directly or through others. A payload that leads back to
-//! its own type is held in a box (`Field::boxed`, `Variants::recursive`); a struct cannot be, and
-//! neither can types of two modules, whose headers would include each other: S4003. Lists, maps and
-//! references hold their elements elsewhere and break every cycle. Not thread-safe for one program.
+//! Finds types that contain themselves by value, directly or through other types.
+//!
+//! A cycle is broken by boxing a payload of an enum or an optional field of a struct
+//! (`Field::boxed`, `Variants::recursive`). Lists, maps and references store their elements
+//! elsewhere, so they never form a cycle. Not thread-safe for one program.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -9,6 +10,8 @@
 
 namespace janus::semantics {
 
+/// Boxes the recursive fields. Reports S4003 for a cycle that cannot be boxed, and for a cycle
+/// across modules, whose headers would have to include each other.
 void find_recursive_types(Program& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

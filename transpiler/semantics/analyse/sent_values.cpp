@@ -22,8 +22,8 @@ namespace {
 
 using Locals = std::unordered_set<Local const*>;
 
-/// Finds an exclusive field that a value holds as a whole, not one that was only used to compute
-/// it.
+/// Finds an exclusive field that becomes part of a value. A field that is only used to compute the
+/// value does not count.
 class WholeField final : public Visitor {
 public:
     explicit WholeField(Locals const& exclusive) : exclusive_(exclusive) {}
@@ -144,7 +144,8 @@ private:
             reject_escape(call.arguments[at], sends ? "sent" : "copied", sends);
     }
 
-    /// The field itself must not be where `what` takes it. Numbers may be copied, not sent.
+    /// Reports if `value` contains an exclusive field. `what` is the verb for the message. Numbers
+    /// and booleans are reported only if `numbers` is set, because they may be copied but not sent.
     void reject_escape(Expr* value, std::string_view what, bool numbers = false)
     {
         if (exclusive_.empty())

@@ -1,5 +1,4 @@
-//! Checks the values that leave an actor in expressions: state tagged Local.Exclusive may not, and
-//! a generic actor may only be started for types that can be sent. Both are S3002.
+//! Checks that state with the memory tag `Local.Exclusive` never leaves its field.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -9,9 +8,11 @@
 
 namespace janus::semantics {
 
-/// Whether this is that method of a type of the runtime: `Reply`, `send`.
+/// Returns whether the function is a method of the runtime class `type` whose name ends with
+/// `name`. For example, "send" matches both `send` and `try_send`.
 bool is_runtime_method(Function const& function, std::string_view type, std::string_view name);
 
+/// Reports S3002 wherever such state is sent, returned or copied.
 void check_sent_values(Program& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

@@ -9,10 +9,10 @@
 namespace janus::semantics {
 namespace {
 
-/// Whether evaluating something reads a place and waits afterwards.
+/// Finds out whether evaluating some code reads a place and waits afterwards.
 class ReadThenWait final : public Visitor {
 public:
-    /// `is_read`: the place was read before all of it.
+    /// `is_read` says that the place has already been read when the code begins.
     ReadThenWait(ChangedPlace const& place, bool is_read) : place_(place), is_read_(is_read) {}
 
     using Visitor::visit;
@@ -48,7 +48,7 @@ private:
     bool is_read_;
 };
 
-/// Whether code of the program may run, and not only the library's.
+/// Finds out whether an expression may run code of the program, as opposed to library code only.
 class RunsCode final : public Visitor {
 public:
     using Visitor::visit;
@@ -65,7 +65,8 @@ public:
 
 bool waits_between(Assign& assign, ChangedPlace const& place)
 {
-    // `total += channel.recv()?` reads `total` after the wait: nothing in it could change it.
+    // `total += channel.recv()?` reads `total` after the wait, because no code in the operand could
+    // change it.
     RunsCode code;
     if (assign.compound)
         code.visit(assign.value);
@@ -74,10 +75,12 @@ bool waits_between(Assign& assign, ChangedPlace const& place)
     return order.found;
 }
 
-/// A function that calls itself with a part of what it borrowed would never end it.
+/// Limits the length of a path, so that the fixed point ends for a function that calls itself with
+/// a field of a borrowed parameter.
 constexpr std::size_t max_field_depth = 4;
 
-/// The callee's place as the caller sees it; nothing if it is the callee's own.
+/// Translates a place of the callee to the caller's place. The result is empty for a local
+/// variable.
 ChangedPlace seen_by_caller(ChangedPlace place, Call const& call)
 {
     bool const outside = place.global || place.local->kind == LocalKind::state;
@@ -189,7 +192,7 @@ void ChangeCollector::visit(Stmt*& slot)
                           assign.compound ? std::optional(assign.op) : std::nullopt});
 }
 
-/// Leaves out a function's own variables.
+/// Returns the changes without those to the function's own local variables.
 static Changes outside(Changes const& all)
 {
     auto const is_outside = [](ChangedPlace const& place) {
@@ -215,7 +218,7 @@ FunctionChanges changes_of_functions(Program& program)
             open.push_back(&function);
         }
     std::map<Function const*, std::set<Function*>> callers;
-    // A function that learns something tells its callers.
+    // Whenever the changes of a function grow, its callers are analysed again.
     while (!open.empty()) {
         Function* const function = open.back();
         open.pop_back();

@@ -1,6 +1,6 @@
-//! Changes that code makes beyond its own variables, and where it reads a place, waits, and writes
-//! back what it made of the old value. Needs to know which functions suspend. Not thread-safe for
-//! one program.
+//! Collects the changes that code makes to variables, and the updates that read a place, wait, and
+//! then write a result back. The suspension analysis must have run. Not thread-safe for one
+//! program.
 #pragma once
 
 #include "semantics/program/walk.hpp"
@@ -13,38 +13,41 @@
 
 namespace janus::semantics {
 
-/// A variable, or a part of it as far as fields lead.
+/// A variable, or a part of it that is reached through fields.
 struct ChangedPlace {
     Local* local = nullptr;
-    Global* global = nullptr; // one of the two, or neither: nothing with a name
+    Global* global = nullptr; // Both pointers are null if the place has no variable.
     std::vector<Field const*> fields;
 
     explicit operator bool() const { return local || global; }
     friend auto operator<=>(ChangedPlace const&, ChangedPlace const&) = default;
 };
 
+/// Returns the variable of a place, with the fields that precede its first other step.
 ChangedPlace changed_place(Expr const& place);
 
-/// One is the other or a part of it.
+/// Returns whether the places are equal, or one is a part of the other.
 bool overlap(ChangedPlace const& a, ChangedPlace const& b);
 
-/// `total += f()`, `x = x + f()`, `names.push(names.len() + f())`.
+/// An update that waits between reading and writing its place, such as `total += f()`, `x = x +
+/// f()` or `names.push(names.len() + f())`.
 struct WaitingUpdate {
     Span span;
     Expr const* place = nullptr;
-    std::optional<BinaryOp> adds; // of `+=` and the like
+    std::optional<BinaryOp> adds; // the operator of a compound assignment such as `+=`
 };
 
 struct Changes {
     std::set<ChangedPlace> places;
-    std::map<std::pair<ChangedPlace, std::uint64_t>, WaitingUpdate> waiting; // by place and origin
+    /// Keyed by place and source position.
+    std::map<std::pair<ChangedPlace, std::uint64_t>, WaitingUpdate> waiting;
 
     void add(ChangedPlace const& place, WaitingUpdate const& update);
     void merge(Changes other);
 };
 
-/// Everything that functions change, through those they call: state, module-level variables, and
-/// what they borrowed.
+/// What each function changes, directly or through its callees: the state of its actor,
+/// module-level variables and borrowed parameters.
 using FunctionChanges = std::map<Function const*, Changes>;
 FunctionChanges changes_of_functions(Program& program);
 
@@ -64,7 +67,7 @@ private:
     void call(Call& call);
 
     FunctionChanges const& functions_;
-    std::set<Function const*> nested_; // functions inside of functions, seen already
+    std::set<Function const*> nested_; // nested functions that were already visited
 };
 
 } // namespace janus::semantics

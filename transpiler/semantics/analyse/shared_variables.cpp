@@ -17,8 +17,8 @@ namespace janus::semantics {
 
 namespace {
 
-/// Whether a value of this type may lead to variables of who made it. A type parameter does so if
-/// any type that it stands for does, and a library does not know these types.
+/// Returns whether a value of this type may refer to variables of the code that created it. A type
+/// parameter may if any of its arguments may, and always in a library, where they are unknown.
 bool may_alias_variables(Program& program, TypeRef type)
 {
     auto const rule = [&](ValuePart part) -> PartVerdict {
@@ -37,7 +37,7 @@ bool may_alias_variables(Program& program, TypeRef type)
     return find_rejected_part(program.types, type, rule).has_value();
 }
 
-/// Whether a module-level `let` may hold functions with variables of their own.
+/// Finds out whether the initialiser of a module-level `let` may create closures with captures.
 class MadeByCode final : public Visitor {
 public:
     using Visitor::visit;
@@ -52,8 +52,8 @@ public:
     bool found = false;
 };
 
-/// The call graph, and the users of shared variables. Code that runs as one piece, a function or an
-/// actor, is named by its address.
+/// Builds the call graph and finds the users of shared variables. A node of the graph, a `Piece`,
+/// is the address of a function or an actor.
 class SharedVariables final : public Visitor {
 public:
     explicit SharedVariables(Program& program) : program_(program) {}
@@ -81,14 +81,16 @@ private:
     Program& program_;
     std::unordered_set<Global const*> globals_;
     std::vector<std::pair<Piece, Piece>> calls_; // callee, caller
-    std::vector<Piece> worklist_;                // who uses a module's variables itself
-    std::unordered_set<Piece> users_;            // the same and all their callers
+    std::vector<Piece> worklist_;                // users whose callers have not been marked yet
+    // Pieces that use a shared module-level variable, directly or not.
+    std::unordered_set<Piece> users_;
     std::vector<Closure*> closures_;
     std::vector<SpawnTask*> tasks_;
     std::vector<Call*> servers_;
-    std::vector<FunctionRef*> references_; // that somebody may keep
+    std::vector<FunctionRef*> references_; // references to functions that may be stored
     std::unordered_set<Expr const*> borrowed_;
-    std::set<std::pair<Piece, Expr const*>> defaults_; // seen, and where
+    // Default values already visited, for each piece.
+    std::set<std::pair<Piece, Expr const*>> defaults_;
     Piece here_ = nullptr;
 };
 
@@ -146,7 +148,7 @@ void SharedVariables::visit(Expr*& slot)
     for_each_child(*slot, *this);
 }
 
-/// `var x: T` runs the defaults of T's fields.
+/// Visits the defaults of the fields of `T`, which `var x: T` evaluates.
 void SharedVariables::visit_zero(TypeRef type)
 {
     for (Expr* value : defaults_in_zero(type))
@@ -176,7 +178,7 @@ void SharedVariables::collect()
         if (function.kind != FunctionKind::closure)
             visit_function(function);
     for (Actor& actor : program_.actors) {
-        here_ = &actor.state; // its initial values are computed by who starts it
+        here_ = &actor.state; // The code that spawns the actor computes the initial state.
         for (Field& field : actor.state)
             if (field.initial)
                 visit(field.initial);

@@ -1,19 +1,19 @@
-//! Finds code that uses variables which other code changes too, so that the runtime never runs two
-//! such pieces at the same time:
-//! - Actors whose code, or what it calls, uses a module-level variable take turns with `main` and
-//!   all others that do: `Actor::shares_variables`.
-//! - Tasks that use such a variable, a `var` of their spawner, its state, a view or a function of
-//!   it take turns with their spawner: `SpawnTask::shares`.
-//! - Functions that use module-level variables say so: `Function::uses_variables`.
-//! - Functions that somebody may keep and that use any of these only run where they were made:
-//!   `confined`.
-//! After captures are known. No errors; not thread-safe for one program.
+//! Finds code that shares mutable variables with other code, so that the runtime can run both on
+//! one strand and never in parallel. Reports nothing. Not thread-safe for one program.
+//! - `Actor::shares_variables` marks an actor that uses a module-level variable, directly or
+//!   through calls. Such actors run on the strand of `main`.
+//! - `SpawnTask::shares` marks a task that uses such a variable, or a `var`, the state, a view or a
+//!   function value of its spawner. Such a task runs on the strand of its spawner.
+//! - `Function::uses_variables` marks a function that uses a module-level variable.
+//! - `confined` marks a function value that may be stored and that uses any of these. It may only
+//!   be called where it was created.
 #pragma once
 
 #include "semantics/program/program.hpp"
 
 namespace janus::semantics {
 
+/// Sets these flags. Call it once captures are known.
 void find_shared_variables(Program& program);
 
 } // namespace janus::semantics

@@ -86,7 +86,8 @@ private:
         if (function.kind != FunctionKind::builtin)
             return is_dispatched(call) || !follow(function);
         bool const computes = function.owner ? is_value_method(function) : is_computation(function);
-        // Making an iterator runs nothing. In a callee, the caller may go on to consume it.
+        // Creating an iterator runs nothing. Inside a callee it counts, because the caller may
+        // consume the iterator.
         if (!inside_callee_ && is_iterator(call.type) &&
             (computes || (function.owner && is_iterator(function.owner))))
             return false;
@@ -100,8 +101,8 @@ private:
         });
     }
 
-    /// Whether the call is of a trait's method. Another implementation may have effects, and a
-    /// default method is checked once for each of them.
+    /// Returns whether the call is of a trait's method. Such a call counts as an effect, because
+    /// another implementation may have one.
     static bool is_dispatched(Call const& call)
     {
         if (call.function->implements)
@@ -128,7 +129,7 @@ private:
         return callback.kind == ExprKind::closure && follow(*as<Closure>(callback).function);
     }
 
-    /// Whether a write to the place stays inside the code that is searched.
+    /// Returns whether a write to the place stays inside the code that is searched.
     bool is_own(Expr const& place) const
     {
         for (Expr const* part = &place; part; part = around(*part))
@@ -137,7 +138,7 @@ private:
         return own_variables_.contains(changed_local(place));
     }
 
-    /// Whether the type is one of the runtime's, and copies of a value share its state.
+    /// Returns whether the type is a runtime class whose copies share their state.
     static bool is_handle(TypeRef type)
     {
         return type->kind == TypeKind::structure && type->structure->builtin &&

@@ -1,6 +1,5 @@
-//! Finds where a value with trait objects in it is stored. A `&dyn` that is passed on stands for
-//! the same object, and one that is stored is a copy (decision 103). Not thread-safe for one
-//! program.
+//! Finds where a value that contains trait objects is stored. A `&dyn` that is passed on refers to
+//! the same object, whereas a stored one is a copy (decision 103). Not thread-safe for one program.
 #pragma once
 
 #include "semantics/program/program.hpp"

@@ -25,7 +25,7 @@ bool waits(WaitSite const& site)
     return !site.may_yield && (!site.callee || site.callee->suspends);
 }
 
-/// A plain function type holds it, so it must not come to suspend.
+/// Returns whether the value is used as a plain function type, so that it must not suspend.
 bool is_used_as_plain(FunctionValue const& value)
 {
     TypeRef const type = (*value.slot)->type;
@@ -38,12 +38,12 @@ public:
         : program_(program), sites_(sites), diagnostics_(diagnostics)
     {}
 
-    /// Finds what suspends.
+    /// Finds the units that suspend because they wait, directly or through calls.
     void solve();
-    /// Sends calls that pass functions that wait to the versions for them. True if some call
-    /// changed: then there is new code to look at.
+    /// Redirects the calls that pass suspending functions to variants of their callees. Returns
+    /// whether any call has changed, in which case the new variants must be analysed too.
     bool redirect(WaitingVariants& variants);
-    /// Settles the types of function values and reports what may not wait.
+    /// Decides which loops yield, corrects the types of function values, and reports illegal waits.
     void finish();
 
 private:
@@ -66,11 +66,11 @@ private:
     diagnostics::Diagnostics& diagnostics_;
     std::multimap<Function const*, std::pair<WaitUnit*, WaitSite const*>> callers_;
     std::map<Function const*, WaitUnit const*> bodies_;
-    std::vector<Function const*> worklist_; // found to suspend, callers not told yet
-    std::set<Function const*> plain_;       // used where nothing can be suspended
+    std::vector<Function const*> worklist_; // suspending functions whose callers are not marked yet
+    std::set<Function const*> plain_; // functions that are used where suspending is impossible
 };
 
-/// A function's callers learn of it once; a unit is entered into `worklist_` at most once.
+/// Marks the unit as suspending. Each function enters the work list at most once.
 void Solver::suspend(WaitUnit& unit, WaitSite const& cause)
 {
     if (unit.cause)
@@ -94,7 +94,7 @@ void Solver::propagate_to_callers()
     }
 }
 
-/// With all that it calls.
+/// Forbids the function, and everything that it calls, to yield in loops.
 void Solver::keep_plain(Function const* function)
 {
     std::vector<Function const*> found{function};
@@ -113,8 +113,8 @@ void Solver::keep_plain(Function const* function)
     }
 }
 
-/// A function that only loops is still good for a guard, for `on_crash`, as a plain closure: its
-/// loops do not give way then.
+/// Finds the functions whose loops must not yield. A function that loops but never waits can thus
+/// still be used in a guard, in `on_crash` or as a plain closure.
 void Solver::find_plain()
 {
     for (WaitUnit const& unit : sites_.units) {
@@ -176,7 +176,7 @@ void Solver::solve()
 
 namespace {
 
-/// Passed where a plain function is declared, but calling it suspends.
+/// Returns whether the argument suspends although its parameter has a plain function type.
 bool waits_unexpectedly(Call const& call, std::size_t at)
 {
     TypeRef const wanted = call.function->parameters[at]->type;
@@ -233,7 +233,7 @@ void Solver::finish()
         call->type = with_flag(call->type, call->local->function->suspends);
 }
 
-/// Follows the calls to the place that really waits.
+/// Adds labels that follow the chain of calls to the operation that actually waits.
 void Solver::explain(Diagnostic& problem, Function const* callee) const
 {
     constexpr int max_chain_length = 4;
@@ -269,7 +269,7 @@ TypeRef Solver::with_flag(TypeRef function_type, bool suspends)
     return program_.types.composite(TypeKind::function, {parts.begin(), parts.end()}, suspends);
 }
 
-/// Makes the types of function values agree with what their functions turned out to be.
+/// Makes the type of a function value agree with whether its function suspends.
 void Solver::settle(FunctionValue const& value)
 {
     Expr& node = **value.slot;
@@ -293,7 +293,7 @@ void Solver::settle(FunctionValue const& value)
         wrapped->operand = &node;
         node.type = type;
         *value.slot = wrapped;
-    } else if (value.conversion) { // nothing is left to convert
+    } else if (value.conversion) { // The function suspends, so the conversion is unnecessary.
         node.type = type;
         *value.conversion = &node;
     } else {
@@ -336,7 +336,7 @@ void Solver::report(FunctionValue const& value)
     diagnostics_.add(std::move(problem));
 }
 
-/// A parameter or variable of the type `async fn` where no version of the callee expects one.
+/// Reports each value of an `async fn` type that is passed to a callee with no variant for it.
 void Solver::report(HigherOrderCall const& site)
 {
     Call const& call = *site.call;

@@ -1,16 +1,17 @@
-//! Decides which functions, hooks and arms suspend: those that wait themselves or call what waits,
-//! over the whole program. Sets `suspends` on functions, hooks, arms and the other forms of
-//! receive, and `in_loop` on sends. Waiting where nothing can be suspended is S0012.
+//! Infers, over the whole program, which functions, hooks and arms suspend. Code suspends if it
+//! waits, or calls a function that suspends. The pass sets the `suspends` flags, and `in_loop` of
+//! sends. It reports S0012 for a wait in code that cannot be suspended.
 //!
-//! A call that passes a function that waits is redirected to the version of its callee that expects
-//! one.
+//! A call that passes a suspending function is redirected to a variant of its callee that accepts
+//! such a function.
 //!
-//! Handlers, hooks, tasks, actor functions and async functions that loop for an unknown number of
-//! rounds give way to others once in a while, so they suspend as well, unless they are used where
-//! nothing can be suspended. Sets `may_yield` on their loops, `counts_calls` on functions.
+//! Handlers, hooks, tasks, actor functions and async functions yield now and then in loops of
+//! unknown length, so that other actors can run. They therefore suspend too, unless they are used
+//! where suspending is impossible. The pass sets `may_yield` of their loops, and
+//! `Function::counts_calls`.
 //!
-//! Afterwards a function value's type tells the truth: the type of a FunctionRef, of a closure and
-//! of a nested function's local has the flag `suspends` exactly if calling it may suspend.
+//! Afterwards the type of a `FunctionRef`, of a closure and of a nested function's local is marked
+//! as suspending exactly if a call of that value may suspend.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -20,6 +21,7 @@ namespace janus::semantics {
 
 class WaitingVariants;
 
+/// Runs the pass. If `variants` is null, no calls are redirected.
 void infer_suspension(Program& program, diagnostics::Diagnostics& diagnostics,
                       WaitingVariants* variants = nullptr);
 

@@ -88,7 +88,8 @@ void WaitSiteCollector::collect_supervisor(Supervisor& supervisor)
     }
 }
 
-/// Callers of a trait's method cannot see which body runs: `async` makes all of them suspend.
+/// Marks every implementation of an `async` trait method as suspending, because a caller cannot
+/// know which implementation runs.
 void WaitSiteCollector::find_trait_methods(Program& program)
 {
     for (Trait& trait : program.traits) {

@@ -19,7 +19,7 @@ using diagnostics::Diagnostic;
 
 namespace {
 
-/// Where a body first speaks of a local.
+/// Finds the first use of a local in a body.
 class Mention : public Visitor {
 public:
     explicit Mention(Local const* local) : local_(local) {}
@@ -38,7 +38,7 @@ private:
     Local const* local_;
 };
 
-/// Whether a closure reaches into the actor around it.
+/// Finds out whether code uses the state, the parameters or the functions of its actor.
 class ActorUse final : public Visitor {
 public:
     using Visitor::visit;
@@ -56,7 +56,7 @@ public:
     bool found = false;
 };
 
-/// Module-level variables that an actor or a task changes, in the functions it calls too.
+/// Collects the module-level variables that code changes, directly or through calls.
 class GlobalWrites final : public Visitor {
 public:
     using Visitor::visit;
@@ -94,7 +94,7 @@ private:
 
 class SharingCheck : public Visitor {
 public:
-    /// `writes` sees what tasks do.
+    /// The check applies `writes` to the body of every task.
     SharingCheck(Program& program, diagnostics::Diagnostics& diagnostics, GlobalWrites& writes)
         : program_(program), diagnostics_(diagnostics), writes_(writes)
     {}
@@ -127,7 +127,8 @@ public:
     using Visitor::visit;
 
 private:
-    /// The value in an option is gone as soon as a borrower of the option makes it null.
+    /// Reports a call that borrows both an option and its content, because the callee could set the
+    /// option to null and so destroy the content.
     void refuse_part_of_option(Call const& call)
     {
         auto const is_borrowed = [&call](std::size_t at) {
@@ -149,7 +150,7 @@ private:
         }
     }
 
-    /// A function in a message goes to another thread, and what it captured with it.
+    /// Checks the closures in a message, because their captures travel to another thread with them.
     void sent(IntrinsicCall& call)
     {
         switch (call.intrinsic) {
@@ -167,7 +168,7 @@ private:
         }
     }
 
-    /// The functions that a value is made of.
+    /// Checks the closures that are part of a value.
     class SentFunctions final : public Visitor {
     public:
         explicit SentFunctions(SharingCheck& check) : check_(check) {}
@@ -217,7 +218,7 @@ private:
         }
     }
 
-    /// An answer wakes who made the `Reply`.
+    /// Reports a task that waits for a captured `Reply`, because a reply wakes only its creator.
     class CapturedReplyCheck final : public Visitor {
     public:
         CapturedReplyCheck(Closure const& task, diagnostics::Diagnostics& diagnostics)
@@ -268,7 +269,7 @@ private:
     diagnostics::Diagnostics& diagnostics_;
     GlobalWrites& writes_;
     std::set<Local const*> warned_;
-    std::map<Local const*, Closure const*> closures_; // what a `let` holds
+    std::map<Local const*, Closure const*> closures_; // the closure that each `let` holds
 };
 
 } // namespace

@@ -1,5 +1,5 @@
-//! Warns where a task and its spawner share a `var` (W0009): they never run at the same time, but
-//! which of them changes it first is not settled. After captures are known. Not thread-safe for one
+//! Checks the variables that tasks and actors share. A task and its spawner that share a `var`
+//! never run in parallel, but the order of their changes is unspecified. Not thread-safe for one
 //! program.
 #pragma once
 
@@ -12,9 +12,11 @@ namespace janus::semantics {
 /// holds, a view, an iterator or a `&dyn` whose methods change it.
 bool shares_storage(Program& program, TypeRef type);
 
-/// Whether a closure reaches into the actor around it: its state, parameters or functions.
+/// Returns whether a closure uses the state, the parameters or the functions of its actor.
 bool uses_actor(Closure const& closure);
 
+/// Reports W0009 for shared variables, S3002 for closures that would share variables with another
+/// actor, and P0014 for a borrow into an option that is also borrowed. Captures must be known.
 void warn_of_shared_variables(Program& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

@@ -22,7 +22,7 @@ bool is_stored(Field const& field)
     return field.mutable_ && !field.transient;
 }
 
-/// Whether one body changes state itself, and which functions of the actor it calls.
+/// Finds out whether one body changes state directly, and which functions of the actor it calls.
 class BodyEffects final : public Visitor {
 public:
     explicit BodyEffects(Actor const& grain) : grain_(grain) {}
@@ -40,7 +40,7 @@ public:
         case ExprKind::function_reference:
             calls.push_back(as<FunctionRef>(*slot).function);
             break;
-        case ExprKind::call_value: // any closure of the actor, or a task, may do anything
+        case ExprKind::call_value: // An unknown closure or a task may change anything.
         case ExprKind::spawn_task:
             changes = true;
             break;
@@ -74,7 +74,8 @@ public:
     std::vector<Function*> calls;
 
 private:
-    /// Whoever is handed such a field may call what is in it.
+    /// Returns whether the local is a state field that is not stored. Such a field may hold a
+    /// closure, which any code that receives the field could call.
     [[nodiscard]] bool may_hold_closure(Local const& local) const
     {
         return local.kind == LocalKind::state &&
@@ -88,7 +89,7 @@ private:
         Function* function = made.function;
         if (function->kind == FunctionKind::actor_method)
             calls.push_back(function);
-        // save, reload, erase
+        // These are `save`, `reload` and `erase`.
         changes = changes || function->cpp_name.starts_with("janus::grain_");
         for (std::size_t at = 0; at < made.arguments.size(); ++at) {
             bool const own = at == 0 && function->mutates_self;
@@ -105,7 +106,7 @@ class Finder {
 public:
     explicit Finder(Actor const& grain) : grain_(grain) {}
 
-    /// True if nothing that the body can reach changes state.
+    /// Returns whether neither the body nor any function that it can reach changes state.
     bool keeps_state(Expr*& body)
     {
         std::vector<Function*> open;

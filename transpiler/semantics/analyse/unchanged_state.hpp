@@ -1,11 +1,12 @@
-//! Finds the arms of grains that surely leave the stored state as it is, so that it need not be
-//! encoded and compared after their messages. What is not understood counts as a change.
+//! Finds the arms of grains that certainly leave the stored state unchanged, so that the runtime
+//! need not encode and compare it after their messages. When in doubt, the pass assumes a change.
 #pragma once
 
 #include "semantics/program/program.hpp"
 
 namespace janus::semantics {
 
+/// Sets `Arm::keeps_state` in every grain that is persisted after each turn.
 void find_unchanged_state(Program& program);
 
 } // namespace janus::semantics

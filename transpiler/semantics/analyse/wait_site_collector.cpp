@@ -13,6 +13,7 @@ using diagnostics::quoted;
 
 namespace {
 
+/// A loop nest with at most this many iterations is short enough to run without yielding.
 constexpr std::int64_t max_iterations_without_yield = 1000;
 
 std::string_view waiting_intrinsic(IntrinsicCall const& call)
@@ -54,8 +55,8 @@ std::optional<std::int64_t> literal_value(Expr const* bound)
     return static_cast<std::int64_t>(as<Integer>(*bound).low);
 }
 
-/// How often `for i in 0..<10` or `for name in ["a", "b"]` goes round; nothing if it cannot be seen
-/// or is too much.
+/// Returns the number of iterations of a loop such as `for i in 0..<10` or `for name in ["a",
+/// "b"]`. Returns nothing if the number is unknown or too large.
 std::optional<std::int64_t> constant_trip_count(For const& loop)
 {
     Expr const& iterable = *loop.iterable;
@@ -67,7 +68,7 @@ std::optional<std::int64_t> constant_trip_count(For const& loop)
         return std::nullopt;
     auto low = literal_value(as<RangeValue>(iterable).low);
     auto high = literal_value(as<RangeValue>(iterable).high);
-    // Both are literals of the source, so the difference fits unless they are absurd.
+    // The bounds are tested first, so that the difference cannot overflow.
     if (!low || !high || *high > max_iterations_without_yield ||
         *low < -max_iterations_without_yield || *high - *low > max_iterations_without_yield)
         return std::nullopt;
@@ -169,7 +170,7 @@ void WaitSiteCollector::visit(Expr*& slot)
     }
 }
 
-/// A parameter of the declared type `fn(A) -> R`.
+/// Returns whether the parameter has a function type that is not `async`.
 static bool takes_plain_function(Local const* parameter)
 {
     return parameter->type && parameter->type->kind == TypeKind::function && !parameter->type->flag;
@@ -209,7 +210,7 @@ void WaitSiteCollector::visit_call_value(CallValue& call)
         add_site(call.span, fmt::format("calling an `{}`", to_string(callee.type)));
 }
 
-/// A task may wait or not; either way spawning it does not.
+/// Visits a spawn. Spawning never waits, even if the task does.
 void WaitSiteCollector::visit_spawn(SpawnTask& spawn)
 {
     for (Let* evaluated : spawn.evaluated) {
@@ -280,7 +281,7 @@ void WaitSiteCollector::visit_let(Let& let)
     for_each_child(let, *this);
 }
 
-/// A `defer` runs to its end.
+/// Records a loop that may yield. Loops in a `defer` never yield, because it must run to its end.
 void WaitSiteCollector::add_yield_site(Stmt const& loop, bool& may_yield)
 {
     if (unit_ && unit_->may_yield && deferred_ == 0)

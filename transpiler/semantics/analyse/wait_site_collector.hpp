@@ -1,6 +1,5 @@
-//! Fills a WaitSites: one walk over all code of a program. Internal to the suspension analysis; the
-//! two halves are in suspension_sites.cpp (which code there is) and wait_site_collector.cpp (what
-//! is inside it).
+//! The walk that fills in `WaitSites`. Internal to the suspension analysis. suspension_sites.cpp
+//! enumerates the units of code, and wait_site_collector.cpp visits their contents.
 #pragma once
 
 #include "semantics/analyse/suspension_sites.hpp"
@@ -30,7 +29,7 @@ private:
         std::int64_t iterations;
         int deferred;
     };
-    /// The place that a function value is written into.
+    /// How the parent expression uses a function value; see `FunctionValue`.
     struct Surroundings {
         Function const* passed_to = nullptr;
         Expr** conversion = nullptr;
@@ -61,12 +60,13 @@ private:
 
     WaitSites& sites_;
     WaitUnit* unit_ = nullptr;
-    Module* module_ = nullptr; // whose code is visited
+    Module* module_ = nullptr; // the module that is being visited
     int loops_ = 0;
-    std::int64_t iterations_ = 1; // of the uncounted loops around, together
-    int deferred_ = 0;            // inside so many `defer`s
-    Surroundings around_;         // of the expression visited next
-    std::map<Function const*, Function const*> trait_methods_; // to the trait's declaration
+    std::int64_t iterations_ = 1; // product of the trip counts of the enclosing short loops
+    int deferred_ = 0;            // number of enclosing `defer`s
+    Surroundings around_;         // applies to the expression that is visited next
+    /// Maps a method to its declaration in the trait.
+    std::map<Function const*, Function const*> trait_methods_;
 };
 
 } // namespace janus::semantics

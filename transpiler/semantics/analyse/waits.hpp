@@ -1,13 +1,13 @@
-//! Where code waits, once `infer_suspension` has found out which functions do. Pure; any thread.
+//! Queries about where code waits. They are valid after `infer_suspension`, and thread-safe.
 #pragma once
 
 #include "semantics/program/program.hpp"
 
 namespace janus::semantics {
 
-/// The expression itself, not a part of it, can suspend.
+/// Returns whether the expression itself can suspend. Its operands are not considered.
 bool waits(Expr const& expression);
-/// `for value in channel`.
+/// Returns whether the statement is a `for` loop over a channel.
 bool receives(Stmt const& loop);
 
 } // namespace janus::semantics

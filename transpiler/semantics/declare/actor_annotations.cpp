@@ -22,7 +22,7 @@ constexpr std::array<std::string_view, 29> software_capabilities{
     "sys_env",      "sys_args",         "sys_hostname",   "raw_pointer",     "raw_ffi",
     "reflect_ast",  "reflect_comptime", "test_mock",      "test_time_freeze"};
 
-/// `persist` in `.persist` and in `.persist(3)`.
+/// Returns the word `persist` for both `.persist` and `.persist(3)`.
 std::string_view first_word(ast::Expr const* value)
 {
     auto const* call = ast::get_if<ast::Call>(value);
@@ -45,7 +45,7 @@ private:
     void pledge(ast::Annotation const& annotation);
     void wrong(ast::Annotation const& annotation, std::string help);
     std::optional<std::int64_t> positive_time(ast::Expr const* value, Span span);
-    /// The index of the word among `words`; nothing, reported, if it is none of them.
+    /// Returns the index of the value's word in `words`. Reports an error if it is not among them.
     std::optional<std::size_t> choose(ast::Expr const* value, Span span,
                                       std::vector<std::string_view> const& words);
 
@@ -76,7 +76,7 @@ void AnnotationReader::wrong(ast::Annotation const& annotation, std::string help
                             .suggest(std::move(help)));
 }
 
-/// `30000` or `30.seconds`.
+/// Returns the milliseconds of `30000` or `30.seconds`. Reports an error unless they are positive.
 std::optional<std::int64_t> AnnotationReader::positive_time(ast::Expr const* value, Span span)
 {
     std::optional<std::int64_t> const time = literal_milliseconds(value);
@@ -142,7 +142,7 @@ void AnnotationReader::pledge(ast::Annotation const& annotation)
     static std::vector<std::string_view> const words{
         "no_fs_read",     "no_fs_write", "no_fs_exec",  "no_net_connect", "no_net_listen",
         "no_actor_spawn", "no_sys_env",  "no_sys_args", "no_fs",          "no_net"};
-    constexpr std::size_t single = 8; // the rest stands for several
+    constexpr std::size_t single = 8; // Each word from this index on stands for a group of pledges.
     constexpr std::string_view negation = "no_";
     if (annotation.arguments.empty())
         return wrong(annotation, "write `@pledge(.no_net, .no_fs_write)`");

@@ -1,6 +1,5 @@
-//! The annotations of actors and grains: `@mailbox(…)`, `@persist(…)`, `@name("…")` and the others.
-//! Reads them into the actor's options and reports what is misspelt, belongs to grains only, or has
-//! a value it cannot have.
+//! Reads the annotations of actors and grains, such as `@mailbox(…)` and `@persist(…)`, into their
+//! options. Reports unknown annotations, invalid arguments, and grain annotations on plain actors.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
@@ -10,36 +9,38 @@
 
 namespace janus::semantics {
 
-/// The annotations in front of `actor` or `grain`.
+/// Reads the annotations in front of `actor` or `grain` into `Actor::options`.
 void read_actor_annotations(Environment& environment, Actor& actor,
                             ast::List<ast::Annotation> annotations);
 
-/// How a state field is stored, by its annotations.
+/// The annotations that decide how a state field is stored.
 struct FieldAnnotations {
     MemoryTag tag = MemoryTag::none;
-    bool persists = false; // @persist: stored in spite of the actor's default
+    bool persists = false; // `@persist` stores the field whatever the actor's default is
 };
-/// `@memory(Local.Exclusive)`; reports what is none of the three tags.
+/// Reads `@memory(Local.Exclusive)`. Reports an unknown tag, and then returns `MemoryTag::none`.
 MemoryTag read_memory_tag(Environment& environment, ast::Annotation const& annotation);
 FieldAnnotations read_field_annotations(Environment& environment,
                                         ast::List<ast::Annotation> annotations);
 
-/// `@requires(cap: [.a, .b])`.
+/// Returns the names of the capabilities in `@requires(cap: [.a, .b])`.
 std::vector<std::string_view> read_capabilities(Environment& environment,
                                                 ast::Annotation const& annotation);
-/// Of contexts, which every node has; all others say where a grain may live.
+/// Returns whether the capability is granted by a context. Any other capability describes a node,
+/// and restricts where a grain may be placed.
 bool is_software_capability(std::string_view name);
+/// Reports W0011 if the name is one edit away from a software capability.
 void warn_of_misspelt_capability(Environment& environment, std::string_view name, Span span);
 
-/// `@reductions(500)` or `@reductions(limit: 500)`.
+/// Returns the limit of `@reductions(500)` or `@reductions(limit: 500)`, or nothing after an error.
 std::optional<std::int64_t> read_reductions(Environment& environment,
                                             ast::Annotation const& annotation);
 
-/// `@resume(ErrorType)` of an arm; null, reported, if that is no error type.
+/// Returns the type in an arm's `@resume(ErrorType)`, or null after an error.
 TypeRef read_resumed_error(Environment& environment, ModuleScope& scope,
                            ast::Annotation const& annotation);
 
-/// Reports an annotation that means nothing here, with the nearest one that does.
+/// Reports an annotation that is not valid here, and suggests the nearest of the `known` ones.
 void unknown_annotation(Environment& environment, ast::Annotation const& annotation,
                         std::vector<std::string_view> const& known);
 

@@ -156,7 +156,7 @@ void ActorSignature::clause(ast::ClauseKind kind, ast::Type const* type)
     }
     TypeRef const protocol = TypeReader{environment_, context_}.read(type);
     if (protocol->kind == TypeKind::error) {
-        // Its messages are unknown, which is no fault of its arms.
+        // The messages are unknown. The error type keeps the arms from being reported too.
         actor_.message = protocol;
         return;
     }
@@ -178,8 +178,8 @@ void ActorSignature::clauses()
             clause(one.kind, type);
 }
 
-/// `actor Counter(msg: CounterMsg)`: the only parameter, of a message type, without an
-/// `implements`.
+/// Returns whether the parameter names the actor's protocol, as in `actor Counter(msg:
+/// CounterMsg)`. It must be the only parameter, and the actor must have no `implements` clause.
 bool ActorSignature::binds_protocol(ast::Parameter const& parameter)
 {
     for (ast::Clause const& one : syntax_.clauses)
@@ -260,7 +260,7 @@ void ActorSignature::functions()
     }
 }
 
-/// The actor's own functions must have the parameters that its traits declare.
+/// Checks that the actor's own functions have the signatures that its traits declare.
 void ActorSignature::check_traits()
 {
     for (TypeRef const trait : traits_) {

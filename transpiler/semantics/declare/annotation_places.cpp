@@ -26,7 +26,7 @@ public:
     }
 
 private:
-    /// `known` mean something here; `later` will, and are refused until then.
+    /// Accepts the annotations in `known`. Those in `later` are reported as not implemented yet.
     void check(ast::List<ast::Annotation> annotations, Names const& known, Names const& later = {})
     {
         auto const in = [](Names const& names, std::string_view name) {
@@ -34,7 +34,7 @@ private:
         };
         for (ast::Annotation const& annotation : annotations) {
             std::string_view const name = annotation.name.text;
-            // `{.name.}` is advice to other compilers.
+            // A pragma, `{.name.}`, is a hint for other compilers, so an unknown one is ignored.
             bool const advice = annotation.name.span.begin > annotation.span.begin + 1;
             if (in(later, name)) {
                 environment_.unsupported(annotation.span,

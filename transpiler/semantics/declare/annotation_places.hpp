@@ -1,11 +1,12 @@
-//! Which annotation may stand where. What means nothing at its place is reported, so that nothing
-//! that was written is ignored. Actors and their fields have readers of their own.
+//! Checks where annotations are written, so that none is silently ignored. The annotations of
+//! actors and their fields are checked in actor_annotations.hpp instead.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 
+/// Reports each annotation in the module that has no meaning in its position.
 void check_annotation_places(Environment& environment, ast::Module const& module);
 
 } // namespace janus::semantics

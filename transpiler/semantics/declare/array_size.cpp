@@ -13,8 +13,9 @@ namespace {
 
 using Number = std::optional<std::int64_t>;
 
-/// An array lives where its variable lives, often on a stack.
+/// The size is limited because an array is stored inline, often on a stack.
 constexpr std::int64_t max_array_size = 1 << 20;
+/// Bounds the recursion, because constants may be defined in terms of each other.
 constexpr int max_size_depth = 32;
 
 class SizeReader {
@@ -63,7 +64,7 @@ Number SizeReader::global(Global const* global, int depth)
     return let && let->value ? read(let->value, depth + 1) : Number{};
 }
 
-/// `N`, `limits.N`.
+/// Evaluates the name of a constant, such as `N` or `limits.N`.
 Number SizeReader::named(ast::Expr const* value, int depth)
 {
     if (auto const* name = ast::get_if<ast::NameExpr>(value)) {
@@ -106,7 +107,7 @@ Number SizeReader::read(ast::Expr const* value, int depth)
     return named(value, depth);
 }
 
-/// The name that the size is, if nobody declared it.
+/// Returns the name if the size is a single undeclared name, and an empty name otherwise.
 ast::Name unknown_name(TypeContext const& context, ast::Expr const& size)
 {
     auto const* name = ast::get_if<ast::NameExpr>(ast::without_parentheses(&size));

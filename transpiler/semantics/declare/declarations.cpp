@@ -104,7 +104,7 @@ private:
     Declaration ignored_;
 };
 
-/// Without `= "…"` the name is the same in C++, in the global namespace.
+/// Returns the C++ name. Without `= "…"`, it is the Janus name in the global namespace.
 static std::string cpp_name_of(ast::Extern const& syntax)
 {
     return syntax.has_cpp_name ? std::string(syntax.cpp_name)
@@ -128,7 +128,7 @@ void Declarer::enter(Entity const& entity, Symbol symbol)
         environment_.report(
             Diagnostic{Code::S0008, entity.span, fmt::format("`{}` is declared twice", entity.name)}
                 .at(earlier.span, "first declared here"));
-        scope_.poisoned_names.insert(entity.name); // either may be meant
+        scope_.poisoned_names.insert(entity.name); // a use could mean either declaration
         return;
     }
     scope_.names.emplace(entity.name, symbol);
@@ -137,7 +137,7 @@ void Declarer::enter(Entity const& entity, Symbol symbol)
 void Declarer::function(ast::Function const& syntax)
 {
     if (!syntax.owner.empty()) {
-        // func Type.method(…) is a method like one in an impl of the type.
+        // `func Type.method(…)` is treated like a method in an impl of the type.
         Impl& made = environment_.program.impls.emplace_back();
         declarations_.outside_methods.push_back({&made, &syntax, &scope_});
         add(Declaration::Kind::impl)->impl = &made;
@@ -258,7 +258,7 @@ void Declarer::extern_type(ast::Extern const& syntax)
     enter(made, symbol);
 }
 
-/// A C++ enum; its numbers are C++'s affair.
+/// Declares a C++ enum. Its cases get no numbers here, because the C++ header defines them.
 void Declarer::extern_enumeration(ast::Extern const& syntax)
 {
     Variants& made = fill(environment_.program.variants.emplace_back(), syntax);
@@ -329,7 +329,7 @@ void Declarer::global(ast::Stmt const& syntax, ast::Name name, bool mutable_, bo
     add(Declaration::Kind::global)->global = &made;
 }
 
-/// The name of a test's function: its title in letters that a name may have.
+/// Derives the name of a test's function from the letters and digits of its title.
 std::string test_name(std::string_view title)
 {
     constexpr std::size_t max_length = 48;
@@ -347,7 +347,7 @@ std::string test_name(std::string_view title)
     return name;
 }
 
-/// A function without parameters; an error that leaves it makes the test fail.
+/// Declares a test as a function without parameters. An error that it returns fails the test.
 void Declarer::test(ast::Test const& syntax)
 {
     if (!tests_)
@@ -362,7 +362,7 @@ void Declarer::test(ast::Test const& syntax)
     scope_.module->tests.push_back({syntax.title, syntax.span, &made});
 }
 
-/// `outer.name`: a scope in the same module. Parts with one name are one; a type may have one too.
+/// Returns the scope of the namespace `outer`, creating it on first use. A type may share the name.
 ModuleScope& Declarer::space(ast::Name outer)
 {
     Symbol const earlier = scope_.find_own(outer.text);

@@ -1,5 +1,6 @@
-//! First pass: every declaration becomes an entity with a name, so that order in a file does not
-//! matter. Second pass: signatures. Both leave behind what the body checker reads again.
+//! The two passes over declarations. The first creates a named entity for each, so that their order
+//! in a file does not matter. The second resolves signatures. Both record the syntax that the body
+//! checker needs later.
 #pragma once
 
 #include "semantics/declare/type_reader.hpp"
@@ -33,35 +34,35 @@ struct Declarations {
     Function* script_main = nullptr;
 };
 
-/// Declares the names of one module; `scope` is already linked to its imports. `tests`: also its
-/// `test` blocks.
+/// Declares the names of one module. `scope` must already be linked to its imports. The module's
+/// `test` blocks are declared only if `tests` is set.
 void declare_module(Environment& environment, Declarations& declarations, ModuleScope& scope,
                     ast::Module const& syntax, bool entry, bool tests);
 
-/// A scope in the same module, with everything around visible.
+/// Creates a scope inside `around`, in which all names of `around` are visible.
 ModuleScope& inner_scope(Environment& environment, ModuleScope& around);
 
-/// Declarations inside a block.
+/// Declares the declarations inside a block.
 void declare_nested(Environment& environment, Declarations& declarations, ModuleScope& scope,
                     std::vector<ast::Stmt const*> const& statements);
 
 /// Resolves fields, payloads, parameters and results of everything declared.
 void resolve_signatures(Environment& environment, Declarations& declarations);
 
-/// The prelude's entities, from its own source. Must run first.
+/// Declares the entities of the prelude. Call it before any module is declared.
 void declare_prelude(Environment& environment, Declarations& declarations);
 void find_builtins(Environment& environment);
 
-/// The annotation `@name(…)` of a declaration; null if it is not there.
+/// Returns the annotation with this name, or null.
 ast::Annotation const* find_annotation(ast::List<ast::Annotation> annotations,
                                        std::string_view name);
-/// The string an annotation like `@name("…")` carries.
+/// Returns the string argument of an annotation such as `@name("…")`, or an empty string.
 std::string_view annotation_text(ast::Annotation const* annotation);
 
-/// Parameters and result of a function whose context is known.
+/// Resolves the type parameters, the parameters and the result of a function.
 void resolve_function(Environment& environment, Function& function, ast::Function const& syntax,
                       TypeContext context);
-/// Actors: protocol, parameters, state types, functions.
+/// Resolves the protocol, the parameters, the functions and the annotations of an actor.
 void resolve_actor(Environment& environment, Actor& actor, ast::Actor const& syntax,
                    ModuleScope& scope);
 Function* make_function(Environment& environment, ast::Function const& syntax, ModuleScope& scope,
@@ -69,24 +70,26 @@ Function* make_function(Environment& environment, ast::Function const& syntax, M
 /// Makes a method of a runtime class from its declaration in the prelude, without its signature.
 Function* make_builtin_method(Environment& environment, ast::Function const& syntax,
                               ModuleScope& scope);
-/// `generics` takes the type parameter of a parameter without a type; null: it needs one.
+/// Creates a parameter. If it has no type, an implicit type parameter is appended to `generics`; if
+/// `generics` is null, the missing type is an error.
 Local* make_parameter(Environment& environment, ast::Parameter const& syntax, TypeReader& reader,
                       TypeRef self, std::vector<TypeParameter>* generics);
 std::vector<TypeParameter> make_generics(Environment& environment,
                                          ast::List<ast::GenericParameter> syntax,
                                          TypeContext const& context);
 
-/// `context` for the trait's own text, in which its type parameters mean the arguments of `trait`.
+/// Extends `context` for code inside the trait, binding its type parameters to those of `trait`.
 TypeContext inside_trait(TypeContext context, TypeRef trait);
 
-/// The trait's method as the impl writes it: `func compare(self, other: Version) -> i64`.
+/// Formats the trait's method as the impl must write it: `func compare(self, other: Version) ->
+/// i64`.
 std::string method_of_impl(Environment& environment, Impl const& impl, Function const& wanted);
 /// Reports the type parameters of an impl that do not occur in its type.
 void check_impl_parameters(Environment& environment, Impl const& impl, ast::Impl const& syntax);
 /// Reports that an `impl` lacks a method.
 void report_missing_method(Environment& environment, Impl const& impl, Function const& wanted,
                            Span span);
-/// Reports where a method of an `impl` is unlike the trait's.
+/// Reports each difference between a method of an `impl` and its declaration in the trait.
 void compare_with_trait(Environment& environment, Function const& method, Function const& wanted,
                         Impl const& impl);
 

@@ -1,4 +1,4 @@
-// The signatures of functions: type parameters, parameters, contexts, results.
+// Resolves the signatures of functions: type parameters, parameters, contexts and results.
 #include "semantics/advice/candidates.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/declarations.hpp"
@@ -13,7 +13,7 @@ namespace janus::semantics {
 
 namespace {
 
-/// The trait that a bound names; null, with a report, if it names none.
+/// Returns the trait that a bound names. Reports an error and returns null if it is not a trait.
 TypeRef bound_trait(Environment& environment, TypeContext const& context, ast::Type const& bound)
 {
     if (TypeRef const trait = TypeReader{environment, context}.trait(bound))
@@ -54,7 +54,7 @@ std::vector<TypeParameter> make_generics(Environment& environment,
 
 namespace {
 
-/// `where T: Ord` adds to the bounds of a type parameter of the function, or of the type around it.
+/// Adds the bounds of `where T: Ord` to a type parameter of the function or of its enclosing type.
 void add_where_bounds(Environment& environment, Function& function, ast::Function const& syntax,
                       TypeContext const& context)
 {
@@ -76,7 +76,7 @@ void add_where_bounds(Environment& environment, Function& function, ast::Functio
     }
 }
 
-/// A parameter without a type is a type parameter that nobody wrote.
+/// Creates the implicit type parameter for a parameter that was written without a type.
 TypeRef implicit_parameter(Environment& environment, std::vector<TypeParameter>& generics)
 {
     static constexpr std::array<std::string_view, 12> names{"A1", "A2", "A3", "A4",  "A5",  "A6",
@@ -127,7 +127,7 @@ Local* make_parameter(Environment& environment, ast::Parameter const& syntax, Ty
 
 namespace {
 
-/// `@requires(cap: [.fs_read])`: callers need a context that has this.
+/// Records the capabilities of `@requires(cap: [.fs_read])`, which a caller's context must have.
 void note_capabilities(Environment& environment, Function& function, ast::Function const& syntax)
 {
     ast::Annotation const* annotation = find_annotation(syntax.annotations, "requires");

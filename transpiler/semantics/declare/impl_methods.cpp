@@ -24,7 +24,8 @@ std::string method_of_impl(Environment& environment, Impl const& impl, Function 
 
 namespace {
 
-/// Shows what the trait says of the method; nobody can look into the built-in ones.
+/// Reports the problem with a label at the trait's declaration. A built-in trait has no source that
+/// the user could read, so its signature is spelled out instead.
 void report(Environment& environment, Diagnostic problem, Impl const& impl, Function const& wanted)
 {
     if (is_built_in(*impl.trait)) {
@@ -62,8 +63,8 @@ void check_impl_parameters(Environment& environment, Impl const& impl, ast::Impl
                     .suggest("make it a type parameter of the type or of a method"));
 }
 
-/// Adds the method's type parameters to `arguments` in place of those of the trait's method.
-/// Returns what keeps the method from standing for that one, apart from its types.
+/// Maps the type parameters of the trait's method to those of `method` in `arguments`. Returns an
+/// error message if the two differ in `async` or in their number of type parameters.
 static std::optional<std::string> match_head(Function const& method, Function const& wanted,
                                              Substitution& arguments)
 {
@@ -77,7 +78,7 @@ static std::optional<std::string> match_head(Function const& method, Function co
     return std::nullopt;
 }
 
-/// Callers know only what the trait says of a method.
+/// The signatures must agree, because callers see only the trait's declaration.
 void compare_with_trait(Environment& environment, Function const& method, Function const& wanted,
                         Impl const& impl)
 {

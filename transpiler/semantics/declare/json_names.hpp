@@ -1,4 +1,4 @@
-//! `@json("name")`: another name for a field or a case in JSON.
+//! Reads `@json("name")`, which gives a field or a case a different name in JSON.
 #pragma once
 
 #include "semantics/environment/environment.hpp"

@@ -22,7 +22,8 @@ public:
         return made;
     }
 
-    /// False: the pattern needs more than parts of tuples and structs.
+    /// Adds a `let` for each name. Returns false unless the pattern has only tuples, structs and
+    /// names.
     bool add(ast::Pattern const* pattern, ast::Expr* value, ast::Let const& let)
     {
         if (pattern->kind == ast::PatternKind::wildcard)

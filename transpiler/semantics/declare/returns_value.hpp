@@ -1,11 +1,11 @@
-//! Whether a body contains `return e` with a value (not counting closures and nested functions): a
-//! function without an arrow has a result only then.
+//! A function that is declared without `->` has a result only if its body returns a value.
 #pragma once
 
 #include "syntax/ast.hpp"
 
 namespace janus::semantics {
 
+/// Returns whether the block contains `return value`, not counting closures and nested functions.
 bool returns_value(ast::Block const& block);
 
 } // namespace janus::semantics

@@ -17,7 +17,7 @@ void add_names(ast::List<ast::FieldPattern> fields, std::vector<ast::Name>& name
             names.push_back(field.name);
 }
 
-/// The names that a pattern binds, as far as the syntax tells.
+/// Appends the names that a pattern binds, judging by its syntax alone.
 void add_names(ast::Pattern const* pattern, std::vector<ast::Name>& names)
 {
     if (auto const* path = ast::get_if<ast::PathPattern>(pattern)) {

@@ -1,16 +1,16 @@
-//! The names that a script binds are offered to the rest of its file; what becomes of them is in
-//! check/script_globals.hpp.
+//! Makes the variables of a script visible to the functions in its file. check/script_globals.hpp
+//! later decides which of them really become globals.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 
-/// A file without `main` that has more than declarations.
+/// Returns whether the file has statements other than declarations, and no `main`.
 bool is_script(ast::Module const& syntax);
 
-/// Lets the rest of the file find them. A name that is bound twice stays local, and so does that of
-/// a function.
+/// Declares a global for each name that the script binds. A name stays local if it is bound twice,
+/// or if the module or a function of the prelude already uses it.
 void offer_script_names(Environment& environment, ModuleScope& scope,
                         std::vector<ast::Stmt const*> const& script);
 

@@ -1,4 +1,4 @@
-// The signatures of types, traits and impls.
+// Resolves the signatures of types, traits and impls.
 #include "semantics/advice/candidates.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/json_names.hpp"
@@ -67,7 +67,7 @@ std::vector<TypeRef> parameter_types(std::vector<TypeParameter> const& generics)
     return types;
 }
 
-/// Fields or cases.
+/// Returns the stored names of the fields or the cases of one type.
 template <class Parts> std::vector<StoredName> stored_names(Parts const& parts)
 {
     std::vector<StoredName> names;
@@ -204,7 +204,7 @@ void SignatureResolver::variants(Declared<Variants, ast::Variants> const& declar
         made.generics.empty();
     if (made.payload_free)
         number_cases(made, *declared.syntax);
-    // Nothing more is said about the second of two: no arm could ever reach it.
+    // Drop duplicate cases. No arm could match them, which would cause further errors.
     std::unordered_set<std::string_view> names;
     std::erase_if(made.cases, [&](Case const& case_) { return !names.insert(case_.name).second; });
     if (!made.payload_free)
@@ -279,7 +279,7 @@ static std::vector<std::string_view> method_names(Trait const& trait)
     return names;
 }
 
-/// The method of the trait that a misspelt one of its impl means; empty if it means none.
+/// Returns the trait's method that a misspelt method of an impl probably means, or an empty name.
 static std::string_view meant_method(Trait const& trait, ast::Function const& written)
 {
     std::vector<std::string_view> const names = method_names(trait);
@@ -311,8 +311,9 @@ void SignatureResolver::methods_of_trait(Declared<Impl, ast::Impl> const& declar
         own_context.scope = scope;
         Function* function = method(*syntax, *scope, own_context, made.type, false);
         function->implements = made.trait;
-        function->name = wanted->name; // even if it is misspelt: that is said below, once
-        function->module = declared.scope->module; // also what another module's trait provides
+        function->name = wanted->name; // A misspelt name is reported once, below.
+        // A default method is compiled in the impl's module.
+        function->module = declared.scope->module;
         made.methods.push_back(function);
         attach(made.type, function, syntax->name.span);
         if (syntax != inherited.syntax)
@@ -392,7 +393,7 @@ void SignatureResolver::impl(Declared<Impl, ast::Impl> const& declared)
             return methods_of_trait(declared, context);
         }
     }
-    // Also those of a trait that nobody knows: calls of them are no further mistakes.
+    // The methods of an unknown trait are attached too, so that calling them causes no more errors.
     for (ast::Function const* syntax : declared.syntax->methods) {
         Function* function = method(*syntax, *declared.scope, context, made.type, false);
         made.methods.push_back(function);

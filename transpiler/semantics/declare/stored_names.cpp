@@ -14,7 +14,8 @@ namespace {
 
 constexpr std::uint32_t max_stored_tag = 0x1FFF'FFFF;
 
-/// The runtime's codec reckons the same.
+/// Returns the explicit tag, or the folded FNV-1a hash of the name. This must match the runtime's
+/// codec.
 std::uint32_t tag_of(StoredName const& one)
 {
     std::string_view const key = one.stored_as.empty() ? one.name : one.stored_as;

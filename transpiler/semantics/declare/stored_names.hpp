@@ -1,6 +1,5 @@
-//! Under which name or tag a field or case is stored: `@was("old")`, `@tag(7)`. Two of one type
-//! must not have the same tag, which may be a hash of the name. Reports what is misspelt or
-//! clashes.
+//! Reads `@was("old")` and `@tag(7)`, which set the name or tag under which a field or a case is
+//! stored. Without `@tag`, the tag is a hash of the name. Tags must be unique within a type.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
@@ -10,8 +9,8 @@
 
 namespace janus::semantics {
 
-/// The stored name or tag that the annotations give; empty if none. Other annotations are not
-/// looked at.
+/// Returns the name from `@was`, "#7" for `@tag(7)`, or an empty string if there is neither. Other
+/// annotations are ignored.
 std::string_view read_stored_name(Environment& environment, ast::List<ast::Annotation> annotations);
 
 /// Returns whether `@name` or `@was` may give this name. It must not be empty, begin with `#`, or
@@ -23,7 +22,7 @@ struct StoredName {
     std::string_view stored_as;
     Span span;
 };
-/// The fields or cases of one type.
+/// Reports the fields or cases of one type that have the same tag.
 void check_stored_names(Environment& environment, std::vector<StoredName> const& names);
 
 } // namespace janus::semantics

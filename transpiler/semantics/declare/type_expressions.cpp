@@ -1,9 +1,9 @@
-// Expressions that stand where a type may stand: `Map[String, i64].new()`.
+// Reads expressions that denote types, such as the first part of `Map[String, i64].new()`.
 #include "semantics/declare/type_reader.hpp"
 
 namespace janus::semantics {
 
-/// The symbol that `module.Name` in an expression names.
+/// Returns the symbol that an expression such as `module.Name` refers to.
 Symbol TypeReader::symbol_of(ast::Expr const* expression)
 {
     std::vector<ast::Name> path;

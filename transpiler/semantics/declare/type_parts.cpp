@@ -1,4 +1,4 @@
-// Types that are made of others: structs without a name, traits, error unions.
+// Reads composite types: anonymous structs, trait objects, unions and results.
 #include "semantics/declare/type_reader.hpp"
 #include "semantics/declare/undeclared_record.hpp"
 
@@ -82,7 +82,7 @@ bool is_plain_enum(TypeRef type)
            type->variants->kind == VariantsKind::enumeration;
 }
 
-/// `i64 ! Trouble` with an `enum Trouble`: it is used as an `error`, so it is one.
+/// Turns a plain `enum` into an error type, because it is used as the `E` of a `T ! E`.
 void make_error_set(Variants& variants)
 {
     variants.kind = VariantsKind::error;
@@ -91,7 +91,8 @@ void make_error_set(Variants& variants)
 
 } // namespace
 
-/// Messages of several protocols, or errors of several sets: the open set holds them all.
+/// Reads `A | B`, which is either a union of protocols or a union of error types. A union of error
+/// types becomes the open type `Error`.
 TypeRef TypeReader::read_one_of(ast::ManyType const& type)
 {
     TypeRef const made = many(TypeKind::one_of, type.parts);
@@ -131,7 +132,7 @@ TypeRef TypeReader::read_result(ast::ResultType const& type)
         make_error_set(*right->variants);
     if (is_error_type(right))
         return environment_.result(left, right);
-    // `fn() -> T ! E`: what E is comes from the call.
+    // In a generic `fn() -> T ! E`, `E` is checked when the function is instantiated.
     if (right->kind == TypeKind::parameter)
         return environment_.result(left, right);
     bool const left_void = left->kind == TypeKind::void_;

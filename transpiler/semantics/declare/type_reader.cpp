@@ -118,7 +118,6 @@ TypeRef TypeReader::read(ast::Type const* type)
     return environment_.error_type();
 }
 
-/// `fn(&mut T)` takes a place.
 TypeRef TypeReader::read_parameter(ast::Type const* type)
 {
     bool const borrowed =
@@ -223,13 +222,13 @@ Symbol TypeReader::find_path(ast::Path path, bool use)
     return found;
 }
 
-/// `json.JsonValue` and `std.json.JsonValue` need no import.
+/// Finds a type such as `json.JsonValue` or `std.json.JsonValue`, which needs no import.
 Symbol TypeReader::find_in_library(ast::Path path)
 {
     std::string module;
     for (ast::Name const& part : path.first(path.size() - 1))
         module += (module.empty() ? "" : "/") + std::string(part.text);
-    if (module == "cluster") // built in, and no library to import
+    if (module == "cluster") // `cluster` is built in, and is not a library module.
         return environment_.prelude.find_own("Cluster" + std::string(path.back().text));
     std::string_view const library = library_of(module);
     return library.empty() ? Symbol{}
@@ -266,7 +265,7 @@ TypeRef TypeReader::builtin(std::string_view name, std::vector<TypeRef> const& a
 
 namespace {
 
-/// The first profile that has a type of the prelude.
+/// Returns the lowest profile in which this type of the prelude is available.
 Profile profile_of(Builtins const& known, Struct const& structure)
 {
     for (Struct const* one : {known.actor_ref, known.reply, known.pid, known.child_status})
@@ -285,7 +284,6 @@ TypeRef TypeReader::apply(Symbol const& symbol, std::vector<TypeRef> arguments, 
     switch (symbol.kind) {
     case SymbolKind::structure: {
         Struct* const structure = symbol.structure;
-        // The runtime's lists are written `[T]`; their name is only the prelude's.
         std::size_t const wanted = structure->generics.size();
         if (structure == environment_.builtins.channel && arguments.empty())
             arguments.push_back(environment_.scalar(TypeKind::i64)); // a bare `Channel`
@@ -339,7 +337,7 @@ TypeRef TypeReader::apply(Symbol const& symbol, std::vector<TypeRef> arguments, 
     }
 }
 
-/// `type Table[V] = HashMap[String, V]` is read once; each use puts its arguments in.
+/// Substitutes the arguments into an alias such as `type Table[V] = HashMap[String, V]`.
 TypeRef TypeReader::apply_alias(AliasEntity& alias, std::vector<TypeRef> const& arguments,
                                 Span span)
 {

@@ -1,5 +1,5 @@
-//! From types as written to types as meant. Unknown names are reported here, with a suggestion;
-//! what could not be read is the error type, which nobody reports a second time.
+//! Resolves types as they are written to `TypeRef`s. An unknown name is reported with a suggestion.
+//! A type that cannot be resolved becomes the error type, which suppresses further errors.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
@@ -10,10 +10,10 @@ struct TypeContext {
     ModuleScope* scope = nullptr;
     std::vector<TypeParameter> generics;
     TypeRef self = nullptr;              // what `Self` means, if anything
-    LocalScopes const* locals = nullptr; // inside a body: its constants may be array sizes
+    LocalScopes const* locals = nullptr; // set inside a body, whose constants may be array sizes
 };
 
-/// Whether `symbol`, found in another module, is not for others; if so, says it.
+/// Reports S4004 and returns true if `symbol` belongs to `there` and is not visible from `here`.
 bool report_hidden(Environment& environment, ModuleScope const& here, ModuleScope const& there,
                    Symbol const& symbol, ast::Name name);
 
@@ -26,26 +26,27 @@ public:
     TypeReader(Environment& environment, TypeContext&& context) = delete;
 
     TypeRef read(ast::Type const* type);
-    /// A trait where one is wanted, as a type of kind dyn; null without a report if it names none.
+    /// Returns the named trait as a type of kind `dyn`. Returns null, silently, for any other type.
     TypeRef trait(ast::Type const& type);
-    /// As `read`, of a parameter in the type of a function: `&mut T` is a reference.
+    /// Reads a parameter of a function type. Unlike `read`, it accepts `&mut T`.
     TypeRef read_parameter(ast::Type const* type);
-    /// As `read`, for the type of a state field: a memory tag is taken off and told.
+    /// Reads the type of a state field. A memory tag around the type is removed and stored in
+    /// `tag`.
     TypeRef read_tagged(ast::Type const* type, MemoryTag& tag);
-    /// The type a symbol stands for when it is written with these arguments.
+    /// Returns the type that a symbol denotes with these type arguments.
     TypeRef apply(Symbol const& symbol, std::vector<TypeRef> arguments, Span span);
-    /// The aliased type; of a generic alias in terms of its own parameters.
+    /// Returns the aliased type. For a generic alias, it mentions the alias's own type parameters.
     TypeRef resolve_alias(AliasEntity& alias, Span span);
-    /// The type called `name`, or null without a report.
+    /// Returns the type called `name`. Returns null, silently, if there is none.
     TypeRef find_named(std::string_view name, std::vector<TypeRef> const& arguments, Span span);
-    /// The symbol that `a.b.Name` names. `use`: a name that is not exported is reported.
+    /// Returns the symbol that `a.b.Name` refers to. If `use` is set, reports a name that is
+    /// private.
     Symbol find_path(ast::Path path, bool use = false);
     Symbol find_in_library(ast::Path path);
     Symbol symbol_of(ast::Expr const* expression);
-    /// Reads an expression that stands where a type may stand (`Map[String, i64]`); null if it is
-    /// none.
+    /// Reads an expression such as `Map[String, i64]` as a type. Returns null if it is not a type.
     TypeRef from_expression(ast::Expr const* expression);
-    /// Reports that there is no such type. `help`: if no known name is near.
+    /// Reports an undefined type, and returns the error type. `help` is used if no name is similar.
     TypeRef unknown(std::string_view name, Span span, std::string help = {});
     TypeRef beyond_profile(std::string_view feature, Profile profile, Span span,
                            std::string instead);
@@ -66,7 +67,7 @@ private:
     TypeContext const& context_;
 };
 
-/// The memory tag a path like `Volatile.Ephemeral` names.
+/// Returns the memory tag that a path such as `Volatile.Ephemeral` names, or `MemoryTag::none`.
 MemoryTag memory_tag(std::string_view first, std::string_view second);
 
 } // namespace janus::semantics

@@ -6,9 +6,9 @@ namespace janus::semantics {
 
 namespace {
 
-constexpr std::size_t max_typo_distance = 2; // edits
+constexpr std::size_t max_typo_distance = 2; // in edits
 
-/// Something the program declares is called nearly the same, or is a case of this name.
+/// Returns whether the program declares a type with a similar name, or a case with this name.
 bool may_mean_another(Environment const& environment, ModuleScope const& scope,
                       std::string_view name)
 {

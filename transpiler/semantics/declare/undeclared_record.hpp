@@ -1,18 +1,18 @@
-//! Structs without a declaration (docs/language.md, "Structs"): those that literals of an
-//! undeclared name have in common, and `{ a: T, b: U }` where a type stands.
+//! Creates structs that have no declaration (docs/language.md, "Structs"). They arise from literals
+//! with an undeclared name, and from anonymous types such as `{ a: T, b: U }`.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 
-/// Declares it in the literal's module, with a type parameter for each field, so that every literal
-/// says itself what it holds. Null, and nothing done, if the name may mean something else or is
-/// used for more than such literals.
+/// Declares a struct for the literal in its module. Each field gets its own type parameter, so that
+/// different literals may hold different types. Returns null, and declares nothing, if the name may
+/// be a mistake for another one or is also used outside such literals.
 Struct* declare_record(Environment& environment, ModuleScope& scope, ast::Literal const& literal);
 
-/// The struct with these fields. One for each list of fields in a module. `span`: where it is
-/// written first.
+/// Returns the anonymous struct with these fields. A module has one struct for each list of fields,
+/// and `span` becomes its location when it is first created.
 Struct* record_type(Environment& environment, ModuleScope& scope, std::vector<Field> fields,
                     Span span);
 

@@ -33,7 +33,7 @@ Function const* own_operation(Environment const& environment, TypeRef type, Trai
 
 namespace {
 
-/// The module that declares the type; null if none of the program does.
+/// Returns the module that declares the type, or null for a built-in type.
 Module const* declaring_module(TypeRef type)
 {
     if (type->kind == TypeKind::structure)

@@ -1,24 +1,26 @@
-//! `Eq`, `Ord`, `Hash`, `Display` and `Show` of the program's own types: what C++ and the runtime
-//! do with a value anywhere, so an impl of them is the type's own matter. Used by one thread.
+//! Implementations of `Eq`, `Ord`, `Hash`, `Display` and `Show` for the program's own types. C++
+//! and the runtime use these operations wherever a value goes, so they must be implemented next to
+//! the type. Not thread-safe.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 
+/// Returns whether the prelude declares the trait.
 bool is_built_in(Trait const& trait);
 
-/// The method with which `type` itself implements the built-in `trait`; null if its fields do.
+/// Returns the method with which `type` implements the built-in `trait`, or null if it has none.
 Function const* own_operation(Environment const& environment, TypeRef type, Trait const* trait);
 
-/// Whether `type` itself implements the built-in `trait`, if only with mistakes.
+/// Returns whether `type` has an impl of the built-in `trait`, even one that has errors.
 bool implements_itself(Environment const& environment, TypeRef type, Trait const* trait);
 
-/// Advice on how a type of the program can satisfy the built-in trait; empty if nothing helps.
+/// Returns advice on how the type could satisfy the built-in trait, or an empty string.
 std::string missing_impl(Environment const& environment, TypeRef type, Trait const* trait);
 
-/// Reports an impl that stands elsewhere than its type, or is about some instances of it only.
-/// Whether it may stay.
+/// Checks an impl of a built-in trait. It must be in the module of its type, and cover all type
+/// arguments of that type. Reports an error and returns false otherwise.
 bool check_built_in_impl(Environment& environment, Impl const& impl, Module const* module,
                          Span span);
 

@@ -17,7 +17,7 @@ bool mentions(TypeRef type, TypeRef wanted)
 
 void collect(Trait const& trait, std::vector<Function*>& all)
 {
-    if (is_built_in(trait)) // what a built-in trait asks for is no method of every type
+    if (is_built_in(trait)) // A type can satisfy a built-in trait without having its methods.
         return;
     for (TypeRef const super : trait.supertraits)
         collect(*super->trait, all);

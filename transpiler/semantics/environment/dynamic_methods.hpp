@@ -1,5 +1,4 @@
-//! Which methods of a trait can be called on a `&dyn` object: those with `self` that neither have
-//! type parameters nor speak of `Self`. Pure functions of the program; any thread.
+//! Decides which methods of a trait can be called on a `&dyn` object. These functions are pure.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -8,9 +7,10 @@
 
 namespace janus::semantics {
 
+/// Returns whether the method takes `self`, has no type parameters and does not mention `Self`.
 bool is_dynamic(Function const& method);
 
-/// Those of the trait and of its supertraits, each once, supertraits first.
+/// Returns the dynamic methods of the trait and its supertraits, each once, supertraits first.
 std::vector<Function*> dynamic_methods(Trait const& trait);
 
 /// Returns whether the type is a `&dyn` of a trait with an `async` method.

@@ -1,5 +1,5 @@
-//! Shared by all parts of the checker while one program is analysed: the program under
-//! construction, the module scopes, the prelude's entities and the sink for problems.
+//! The state that all parts of the checker share while they analyse one program: the program under
+//! construction, the module scopes, the entities of the prelude and the diagnostics.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -47,7 +47,7 @@ struct Builtins {
     Struct* deque = nullptr;
     Struct* sorted_map = nullptr;
     Struct* priority_queue = nullptr;
-    Struct* option = nullptr; // only their methods: the types are kinds of their own
+    Struct* option = nullptr; // holds only the methods, because options have their own `TypeKind`
     Struct* result = nullptr;
     Struct* reply = nullptr;
     Struct* actor_ref = nullptr;
@@ -59,7 +59,7 @@ struct Builtins {
     Struct* nursery = nullptr;
     Variants* nursery_result = nullptr;
     Struct* iter = nullptr;
-    Struct* range = nullptr; // only its methods, as of the option
+    Struct* range = nullptr; // holds only the methods, because ranges have their own `TypeKind`
     Struct* channel = nullptr;
     Variants* channel_error = nullptr;
     Struct* timer = nullptr;
@@ -82,20 +82,21 @@ struct Builtins {
     Trait* clone = nullptr;
 };
 
-/// The syntax behind an entity, read again when its body is checked.
+/// The syntax of a function, which is kept until its body is checked.
 struct FunctionSyntax {
     ast::Function const* syntax = nullptr;
     ModuleScope* scope = nullptr;
     Impl* impl = nullptr;
-    std::vector<TypeParameter> outer_generics; // of the struct or impl around a method
-    /// `where T: Ord` about a parameter of the type around.
+    /// Type parameters of the struct or impl around a method.
+    std::vector<TypeParameter> outer_generics;
+    /// Bounds such as `where T: Ord` on the type parameters of the enclosing type.
     std::vector<std::pair<TypeParameter, std::vector<TypeRef>>> where;
     bool checking = false;
     bool checked = false;
     std::vector<std::size_t> begun_defaults; // parameters whose default value is being checked
 };
 
-/// The `let` or `var` behind a module-level value, checked when the first one needs it.
+/// The `let` or `var` of a module-level variable. It is checked when the variable is first used.
 struct GlobalSyntax {
     ast::Stmt const* statement = nullptr;
     ModuleScope* scope = nullptr;
@@ -103,16 +104,15 @@ struct GlobalSyntax {
     bool checked = false;
 };
 
-/// The names that a `let` or `var` of a script binds, for the rest of its file; see
-/// script_globals.hpp.
+/// The globals that one `let` or `var` of a script binds; see check/script_globals.hpp.
 struct ScriptValue {
     std::vector<Global*> globals;
     bool is_needed = false;
-    Expr* value = nullptr;      // null: the zero value
-    Pattern* pattern = nullptr; // null: a single name
+    Expr* value = nullptr;      // null for the zero value
+    Pattern* pattern = nullptr; // null for a single name
 };
 
-/// A call in the source and the first function that may be meant.
+/// Identifies an overloaded call by its span and its first candidate.
 using ChoicePlace = std::tuple<std::uint32_t, std::uint32_t, std::uint32_t, Function const*>;
 
 /// The default value of a parameter of an actor or supervisor, checked where it is used.
@@ -121,20 +121,21 @@ struct ParameterDefault {
     ModuleScope* scope = nullptr;
 };
 
-/// The default of a field, for where it is needed before it is checked or with type arguments.
+/// The default of a field. The syntax is kept because a use may precede the check of the default,
+/// or supply type arguments.
 struct FieldDefault {
     ast::Expr const* value = nullptr;
     ModuleScope* scope = nullptr;
-    std::vector<TypeParameter> const* generics = nullptr; // of the type it stands in
-    bool open = false;                                    // being checked
+    std::vector<TypeParameter> const* generics = nullptr; // of the type that declares the field
+    bool open = false;                                    // true while it is being checked
 };
 
-/// A method called on a place. Whether it changes the place may turn out later: methods call each
-/// other in circles.
+/// A call of a method on a place. Methods may be mutually recursive, so whether the call changes
+/// the place is known only after all bodies have been checked.
 struct ReceiverUse {
     Function const* method = nullptr;
-    Local* local = nullptr;     // the place is (part of) this
-    Function* caller = nullptr; // whose `self` that is; else null
+    Local* local = nullptr;     // the variable that the place belongs to
+    Function* caller = nullptr; // the method whose `self` is `local`, or null
     Span receiver;
 };
 
@@ -161,7 +162,7 @@ struct Environment {
     {
         diagnostics.add(Diagnostic{code, span, std::move(message)});
     }
-    /// `instead`: what to write until it can be.
+    /// Reports that a feature is not implemented yet. `instead` suggests a workaround.
     void unsupported(Span span, std::string_view feature, std::string instead)
     {
         report(
@@ -179,6 +180,7 @@ struct Environment {
         local.type = type;
         return &local;
     }
+    /// Copies the string into the arena, so that it lives as long as the program.
     std::string_view keep(std::string_view text) { return program.arena->text(text); }
 
     Program& program;
@@ -188,36 +190,37 @@ struct Environment {
     Builtins builtins;
     ModuleScope prelude;
     std::deque<ModuleScope> scopes;
-    std::deque<ModuleScope> libraries; // those asked for
+    std::deque<ModuleScope> libraries; // the library modules that have been used so far
     std::deque<AliasEntity> aliases;
     std::unordered_map<Function const*, FunctionSyntax> function_syntax;
     std::unordered_map<Local const*, ParameterDefault> parameter_defaults;
     std::unordered_map<Field const*, FieldDefault> field_defaults;
-    /// Methods of types that declare none themselves: impl i64, impl ?T …
+    /// Methods from impls for types that have no declaration, such as `impl i64` and `impl ?T`.
     std::unordered_map<TypeRef, std::vector<Function*>> other_methods;
     std::unordered_map<Global const*, GlobalSyntax> global_syntax;
     std::unordered_map<ast::Stmt const*, ScriptValue> script_values;
     std::unordered_map<Local const*, ast::Expr const*> local_constants;
-    std::map<ChoicePlace, Function*> choices; // among overloads, in the statement being checked
+    std::map<ChoicePlace, Function*> choices; // the overloads chosen in the current statement
     /// Calls of methods that were not known to change their receiver yet.
     std::vector<ReceiverUse> receiver_uses;
-    /// The messages that an actor takes from its mailbox in a `receive` of its own code.
+    /// The cases that each actor takes from its mailbox with a `receive` inside a body.
     std::unordered_map<Actor const*, std::unordered_set<Case const*>> received_inside;
-    /// Impls of built-in traits with mistakes: what they were to provide is not missed elsewhere.
+    /// Impls of built-in traits that have errors. They count as present, to avoid further errors.
     std::vector<Impl const*> broken_impls;
     std::vector<DroppedValue> dropped_values;
-    /// Type parameters of which a bound was missed already.
+    /// The missing bounds of type parameters that have already been reported.
     std::set<std::pair<TypeRef, TypeRef>> missed_bounds;
     std::unordered_map<std::string, Struct*> records; // see undeclared_record.hpp
     std::uint64_t next_identity = 1;
 };
 
-/// `bool` satisfies Eq, `i64` satisfies Ord …; user traits by their impls, with any type arguments.
+/// Returns whether the type satisfies the trait, with any type arguments. Built-in traits follow
+/// fixed rules, and the traits of the program need an impl.
 bool satisfies(Environment& environment, TypeRef type, Trait const* trait);
-/// The same for a trait with its type arguments, of kind dyn.
+/// Returns whether the type satisfies `trait`, a type of kind `dyn`, with its type arguments.
 bool satisfies(Environment& environment, TypeRef type, TypeRef trait);
 
-/// The type arguments with which `type` satisfies a trait of the program, as types of kind dyn.
+/// Returns each instance of a trait of the program that `type` implements, as types of kind `dyn`.
 std::vector<TypeRef> implementations(Environment& environment, TypeRef type, Trait const& trait);
 
 /// An impl with the types that its type parameters stand for.
@@ -227,7 +230,7 @@ struct ImplInstance {
 };
 /// Finds the impl of exactly `trait` (of kind dyn) for `type`. Does not check the impl's bounds.
 std::optional<ImplInstance> find_impl(Environment& environment, TypeRef type, TypeRef trait);
-/// Whether whoever implements `trait` implements `wanted`, as far as supertraits are known.
+/// Returns whether `wanted` is `trait` itself or one of its supertraits that are resolved so far.
 bool implies(Trait const& trait, Trait const& wanted);
 
 /// Returns the type of the elements of a collection, a range or an iterator, and null for any other
@@ -237,14 +240,14 @@ TypeRef element_type(Environment& environment, TypeRef type);
 /// counts as a collection of at most one element.
 TypeRef iterable_element(Environment& environment, TypeRef type);
 
-/// The error side of `T ! E` must be one of these.
+/// Returns whether the type may be the `E` of a `T ! E`.
 bool is_error_type(TypeRef type);
 
-/// Whether one type may be what both say: `Box[T]` and `Box[i64]`.
+/// Returns whether some type matches both, as with `Box[T]` and `Box[i64]`.
 bool types_overlap(TypeRef first, TypeRef second);
 
-/// Methods called `name` that a value of this type has itself (inherent and through its traits);
-/// all of them if `name` is empty.
+/// Returns the inherent and trait methods of the type that are called `name`, or all of them if
+/// `name` is empty.
 std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::string_view name);
 
 } // namespace janus::semantics

@@ -1,4 +1,4 @@
-// Which types have elements.
+// Finds the element types of collections.
 #include "semantics/environment/environment.hpp"
 
 #include <algorithm>

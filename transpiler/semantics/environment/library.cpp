@@ -11,8 +11,8 @@ namespace janus::semantics {
 namespace {
 
 struct Library {
-    std::string_view path; // of an import
-    std::string_view name; // what its names begin with
+    std::string_view path; // as an import names it
+    std::string_view name; // the prefix of its functions in the prelude
 };
 
 constexpr std::array libraries{

@@ -1,6 +1,6 @@
-//! The modules of the standard library: what `import std.math` and `use std.core.io as io` mean. A
-//! library module is the part of the prelude whose names begin with its own, such as `math.sqrt`;
-//! everything in it is there without an import too. Pure; any thread.
+//! Resolves imports of the standard library, such as `import std.math`. A library module consists
+//! of the functions of the prelude that have its name as a prefix, such as `math.sqrt`. They are
+//! also available without an import.
 #pragma once
 
 #include <string_view>
@@ -11,17 +11,17 @@ namespace janus::semantics {
 struct Environment;
 struct ModuleScope;
 
-/// The library module an import's path ("std/core/io", "std/math", "math") stands for, such as
-/// "io"; empty if there is none.
+/// Returns the name of the library module for an import path, for example "io" for "std/core/io".
+/// Returns an empty string if there is no such module.
 std::string_view library_of(std::string_view path);
 
-/// All paths an import may name, for "did you mean".
+/// Returns all paths that an import may name, as candidates for "did you mean".
 std::vector<std::string_view> const& library_paths();
 
-/// The scope with the functions and types of a library module. The prelude must be declared.
+/// Returns the scope of a library module, creating it on first use. The prelude must be declared.
 ModuleScope& library_scope(Environment& environment, std::string_view library);
 
-/// Whether a call `library.f(x, …)` may also mean the method `x.f(…)`.
+/// Returns whether a call `library.f(x, …)` may also mean the method call `x.f(…)`.
 bool has_methods(std::string_view library);
 
 } // namespace janus::semantics

@@ -42,7 +42,7 @@ private:
     std::unordered_set<TypeRef> seen_;
 };
 
-/// Whether the expression has a value at all. `x?.f()` of a function without a result has none.
+/// Returns whether the expression has a value. `x?.f()` has none if `f` has no result.
 bool has_value(Expr const& expression)
 {
     TypeRef const type =
@@ -62,7 +62,8 @@ TypeRef lost_type(Expr const& value)
     if (value.kind == ExprKind::convert && as<Convert>(value).conversion == Conversion::ok)
         return as<Convert>(value).operand->type;
     if (value.kind == ExprKind::call) {
-        // What `remove` or `pop` takes out of a collection is stored data that is meant to go.
+        // The element that `remove` or `pop` returns is meant to be discarded, even if it is an
+        // error.
         Function const& callee = *as<Call>(value).function;
         if (!callee.error_matters || (callee.kind == FunctionKind::builtin && callee.mutates_self &&
                                       value.type->kind == TypeKind::option))

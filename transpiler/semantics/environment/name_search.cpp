@@ -8,7 +8,7 @@ using source::Span;
 
 namespace {
 
-/// Looks through everything below a block, closures included.
+/// Searches a block recursively, including its closures.
 class UseSearch {
 public:
     explicit UseSearch(std::string_view name) : name_(name) {}
@@ -106,7 +106,7 @@ void UseSearch::statement(ast::Stmt const& statement)
     }
 }
 
-/// Expressions with blocks in them.
+/// Searches the expressions that contain blocks.
 void UseSearch::control(ast::Expr const& node)
 {
     switch (node.kind) {

@@ -1,5 +1,4 @@
-//! Where a block uses a name, seen in the syntax alone: before anybody knows what the name means.
-//! Pure; any thread.
+//! Searches the syntax of a block for writes to a name, before names are resolved. Pure.
 #pragma once
 
 #include "syntax/ast.hpp"
@@ -8,8 +7,8 @@
 
 namespace janus::semantics {
 
-/// Where the block assigns to the name, borrows it with `&mut` or calls `take()` on it; an empty
-/// span if it does not.
+/// Returns where the block assigns to the name, borrows it with `&mut` or calls `take()` on it.
+/// Returns an empty span if it does none of these.
 source::Span assigned_in(ast::Block const& block, std::string_view name);
 
 } // namespace janus::semantics

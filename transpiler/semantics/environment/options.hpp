@@ -1,4 +1,4 @@
-//! How a program is checked: the language's profile and the switches of the command line.
+//! The command-line options that affect how a program is checked.
 #pragma once
 
 #include <string>
@@ -8,14 +8,14 @@ namespace janus::semantics {
 enum class Profile { core, service, cluster, sovereign, compute, script };
 
 struct AnalyzeOptions {
-    std::string profile;         // --profile; empty: the source's directive, else cluster
+    std::string profile;         // --profile; if empty, the module's directive or `cluster`
     bool wrap = false;           // --wrap
     bool strict = false;         // --strict
     bool strict_receive = false; // --strict-receive
     bool lenient = false;        // --lenient
     bool implicit_interpolation = false;
     bool separate_modules = false; // other runs of janusc translate the imported modules
-    bool tests = false;            // keep the `test` blocks of the files named
+    bool tests = false;            // check the `test` blocks of the files on the command line
 };
 
 } // namespace janus::semantics

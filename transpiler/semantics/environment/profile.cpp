@@ -85,7 +85,8 @@ private:
         need_profile(environment_, scope_, wanted, span, feature);
     }
 
-    /// Code in other languages than C++; but what these three offer is part of the library.
+    /// Reports imports of code in languages other than C++. Three Zig files are accepted, because
+    /// the standard library provides their functions.
     void import(ast::Import const& import)
     {
         constexpr std::array<std::string_view, 3> known{"std/core/string_ops.zig",
@@ -109,7 +110,7 @@ private:
             declaration(*function);
     }
 
-    /// `what` is a kind of declaration that the profile may lack.
+    /// Requires `:cluster` for a declaration, and suppresses further profile errors inside it.
     void need_whole(ast::Decl const& declaration, std::string_view what)
     {
         need(Profile::cluster, declaration.name ? declaration.name.span : declaration.span, what);

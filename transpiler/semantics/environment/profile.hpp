@@ -1,18 +1,19 @@
-//! Profiles: which parts of the language a module may use. Language reference §8.
+//! Profiles, which restrict the parts of the language that a module may use.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 
-/// "cluster"
+/// Returns the name of the profile without its colon, for example "cluster".
 std::string_view name_of(Profile profile);
 
-/// Gives the scope its profile and reports declarations that profile does not have. The command
-/// line wins over the module's directive; without either the profile is `:cluster`.
+/// Sets the profile of the scope, and reports the declarations that it does not allow. The command
+/// line overrides the module's directive, and the default is `:cluster`.
 void check_profile(Environment& environment, ModuleScope& scope, ast::Module const& module);
 
-/// Reports a feature that the module's profile does not have: "nursery blocks".
+/// Reports S0100 unless the module's profile includes `wanted`. `feature` names the construct in
+/// the message, for example "nursery blocks".
 void need_profile(Environment& environment, ModuleScope const& scope, Profile wanted, Span span,
                   std::string_view feature);
 

@@ -1,5 +1,5 @@
-//! Names and what they stand for. A Symbol is found by looking through scopes in the language's
-//! order: locals, the actor's members, the module, its imports, its sibling modules, the prelude.
+//! Symbols and scopes. A name is looked up in this order: locals, the members of the actor, the
+//! module, its imports, its sibling modules, the prelude.
 #pragma once
 
 #include "diagnostics/nearest_name.hpp"
@@ -30,7 +30,7 @@ enum class SymbolKind : std::uint8_t {
     module,
 };
 
-/// `type A = T` and `type A = unique T`; resolved on first use, so that order does not matter.
+/// A `type A = T` or `type A = unique T`. It is resolved on first use, so order does not matter.
 struct AliasEntity : Entity {
     ast::Alias const* syntax = nullptr;
     ModuleScope* scope = nullptr;
@@ -54,58 +54,63 @@ struct Symbol {
     ExternType* extern_type = nullptr;
     ModuleScope* module = nullptr;
     bool visible = true;
-    bool needs_module = false; // `net.Error`: an import alone does not bring it in
+    bool needs_module = false; // must be qualified even after an import, like `net.Error`
 
     explicit operator bool() const { return kind != SymbolKind::none; }
     bool is_type() const;
-    /// How many type arguments the type is written with.
+    /// Returns how many type arguments the type takes.
     std::size_t type_parameters() const;
 };
 
-/// The names one module declares, and where it looks further.
+/// The names that a module or a namespace declares, and the scopes that a lookup continues in.
 struct ModuleScope {
     Module* module = nullptr;
-    std::string_view library; // of the standard library: its name; it has no module
+    std::string_view library; // the name of a standard library module, whose `module` is null
     std::unordered_map<std::string_view, Symbol> names;
     std::unordered_map<std::string_view, std::vector<Function*>> functions;
-    std::vector<ModuleScope*> open_imports;                // import m: m's names unqualified
+    std::vector<ModuleScope*> open_imports; // from `import m`, whose names need no qualifier
     std::unordered_map<std::string_view, Symbol> selected; // use m.{a, b}
     std::vector<ModuleScope*> siblings;
     /// Imports that a lookup has used: module scopes, and symbols of `selected`.
     mutable std::unordered_set<void const*> used_imports;
     ModuleScope* prelude = nullptr;
     Profile profile = Profile::cluster;
-    bool lenient_profile = false;     // `:cluster!`: what the profile lacks is a warning
-    std::vector<Span> beyond_profile; // declarations it lacks: what is in them goes without saying
-    ModuleScope* parent = nullptr;    // of a namespace: what is around it
-    bool uses_visibility = false;     // some declaration says pub or export
-    std::unordered_set<std::string_view> const* lost = nullptr; // declared in broken syntax
+    bool lenient_profile = false; // set by `:cluster!`, which turns profile errors into warnings
+    std::vector<Span> beyond_profile; // declarations that were already reported for the profile
+    ModuleScope* parent = nullptr;    // the scope around a namespace
+    bool uses_visibility = false;     // some declaration is marked `pub` or `export`
+    /// Names whose declarations have syntax errors.
+    std::unordered_set<std::string_view> const* lost = nullptr;
     std::unordered_set<std::string_view>
-        poisoned_names; // chosen by `use` from a module that lacks them
-    std::unordered_map<std::string_view, Span> rebound; // by a script: where it binds it again
-    bool lacks_import = false; // a module that was not found could have declared any name
+        poisoned_names; // names whose declaration or import has failed
+    /// Names that a script binds twice, with the last binding.
+    std::unordered_map<std::string_view, Span> rebound;
+    bool lacks_import = false; // an import was not found, and might have declared any name
 
+    /// Looks the name up in this scope only.
     Symbol find_own(std::string_view name) const;
-    /// Of an imported module and a member of the same name, this is the member.
+    /// Looks the name up in all visible scopes. If an imported module has a member with the
+    /// module's own name, the member wins.
     Symbol find(std::string_view name) const;
-    /// `name` in `name.member`: the module of that name if it has such a member.
+    /// Looks up the `name` of `name.member`. A module of that name wins if it has such a member.
     Symbol find_before(std::string_view name, std::string_view member) const;
-    /// The name would be known if its declaration could be read; nobody complains about it then.
+    /// Returns whether an earlier error may explain why the name is unknown. Callers then do not
+    /// report the name as undefined.
     bool is_poisoned(std::string_view name) const;
-    /// Every name that could be meant, for "did you mean".
+    /// Appends every visible name, as candidates for "did you mean".
     void collect_names(std::vector<std::string_view>& names) const;
 };
 
-/// As a message names it: "chat/room", "std.math".
+/// Returns the name of the module for a message, such as "chat/room" or "std.math".
 std::string module_name(ModuleScope const& scope);
 
-/// Locals in nested blocks of one body.
+/// The locals in the nested blocks of one body.
 class LocalScopes {
 public:
     void push() { marks_.push_back(locals_.size()); }
     void pop();
     void declare(Local* local) { locals_.push_back(local); }
-    /// Innermost first.
+    /// Returns the innermost local with this name, or null.
     Local* find(std::string_view name) const;
     Local* find_in_innermost(std::string_view name) const;
     std::vector<Local*> const& all() const { return locals_; }

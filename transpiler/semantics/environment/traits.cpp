@@ -1,4 +1,4 @@
-// The traits that types satisfy, and the methods they have.
+// Decides which traits a type satisfies, and which methods it has.
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/environment/dynamic_methods.hpp"
 #include "semantics/environment/environment.hpp"
@@ -31,7 +31,7 @@ bool has_bound(TypeRef parameter, Trait const* wanted)
                        [&](TypeRef bound) { return implies(*bound->trait, *wanted); });
 }
 
-/// `trait` itself, or the supertrait of it that is `wanted`, with its type arguments; else null.
+/// Finds `wanted` among `trait` and its supertraits. Returns it with its type arguments, or null.
 TypeRef seen_as(TypeTable& types, TypeRef trait, Trait const& wanted)
 {
     if (trait->trait == &wanted)
@@ -43,7 +43,7 @@ TypeRef seen_as(TypeTable& types, TypeRef trait, Trait const& wanted)
     return nullptr;
 }
 
-/// Whether `impl[T] … for Box[T]` is about `type`, as far as that is known.
+/// Returns whether an impl for `pattern`, such as `Box[T]`, may apply to `type`.
 bool matches(TypeRef pattern, TypeRef type)
 {
     if (pattern == type || pattern->kind == TypeKind::parameter || type->kind == TypeKind::variable)
@@ -63,7 +63,8 @@ bool has_name(Function const& method, std::string_view name)
     return name.empty() || method.name == name;
 }
 
-/// Without those of the built-in traits: numbers have no methods, so functions do what they say.
+/// Collects the methods of a trait and its supertraits. Built-in traits are skipped, because
+/// numbers satisfy them through functions and have no such methods.
 void methods_of_trait(Trait const& trait, std::string_view name, std::vector<Function*>& found)
 {
     if (is_built_in(trait))
@@ -75,13 +76,14 @@ void methods_of_trait(Trait const& trait, std::string_view name, std::vector<Fun
         methods_of_trait(*super->trait, name, found);
 }
 
-/// The way to a part of a value.
+/// The state of a search through the parts of a value.
 struct Seen {
     std::vector<TypeRef> types;
-    bool declaration = false; // among the fields of a type, whose arguments are looked at anyway
+    // Inside the fields of a generic type, whose arguments are tested separately.
+    bool declaration = false;
 };
 
-/// Every part of a value, with a guard against types that contain themselves.
+/// Returns whether every part of a value passes the test. A recursive type is visited only once.
 template <class Test> bool all_parts(TypeRef type, Test const& test, Seen& seen)
 {
     if (std::find(seen.types.begin(), seen.types.end(), type) != seen.types.end())
@@ -293,7 +295,8 @@ bool types_overlap(TypeRef first, TypeRef second)
                       second->arguments.end(), types_overlap);
 }
 
-/// Without the methods of `Box[String]` for a `Box[i64]`, if others are left.
+/// Drops the methods of other instances, such as those of `Box[String]` for a `Box[i64]`, unless no
+/// method would remain.
 static void keep_applicable(TypeRef type, std::vector<Function*>& methods)
 {
     auto const fits = [type](Function const* method) {
@@ -312,7 +315,7 @@ static bool keeps_length(Function const& method)
     return !method.mutates_self || std::ranges::count(in_place, method.name) != 0;
 }
 
-/// Drops the library's methods that yield to one of the program.
+/// Drops the library methods marked `@yields` if the program defines a method of the same name.
 static void prefer_own(std::vector<Function*>& methods)
 {
     if (std::ranges::count(methods, FunctionKind::method, &Function::kind) != 0)
@@ -332,7 +335,7 @@ std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::s
         break;
     case TypeKind::array:
     case TypeKind::slice:
-        // Those that leave its length alone.
+        // Arrays and slices have the list methods that do not change the length.
         for (Function* method : environment.builtins.list->methods)
             if (has_name(*method, name) && keeps_length(*method))
                 found.push_back(method);
@@ -368,7 +371,7 @@ std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::s
     if (auto others = environment.other_methods.find(type);
         others != environment.other_methods.end())
         add(others->second);
-    // impl[T] … for ?T
+    // Add the methods of generic impls, such as `impl[T] … for ?T`.
     for (auto const& [pattern, others] : environment.other_methods)
         if (pattern != type && pattern->kind != TypeKind::parameter && matches(pattern, type))
             add(others);

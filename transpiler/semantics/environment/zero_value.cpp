@@ -10,8 +10,8 @@ namespace janus::semantics {
 
 namespace {
 
-/// The structs around a type that is looked at. One that contains itself by value is an error,
-/// which others report.
+/// The structs that enclose the current type. They stop the recursion in a struct that contains
+/// itself, which `find_recursive_types` reports.
 using Around = std::vector<Struct const*>;
 
 bool is_inside(Struct const* structure, Around const& around)

@@ -1,5 +1,5 @@
-//! Whether a `var` of a type may be declared without a value: 0, "", an empty list, null, and
-//! structs of these or with defaults. And what is run to make one. Pure; any thread.
+//! Zero values, which a `var` without an initialiser starts with: 0, "", an empty list, null, or a
+//! struct whose fields have zero values or defaults.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
@@ -14,7 +14,7 @@ namespace janus::semantics {
 /// has neither a zero value nor a default. A type parameter is assumed to have one.
 std::optional<std::string> why_no_zero_value(TypeTable& types, TypeRef type);
 
-/// The defaults of fields that a zero value is made of, and perhaps some more.
+/// Returns the field defaults that creating the zero value evaluates. It may return too many.
 std::vector<Expr*> defaults_in_zero(TypeRef type);
 
 } // namespace janus::semantics

@@ -15,17 +15,17 @@ constexpr std::size_t max_shown_witnesses = 5;
 constexpr int step_limit = 20'000;
 
 using Row = std::vector<Pattern const*>;
-/// Texts of patterns, one for each column.
+/// An example of an unmatched value, as the text of one pattern for each column.
 using Witness = std::vector<std::string>;
 
-/// Leaves out the first pattern and puts others in its place.
+/// Returns the row with its first pattern replaced by the patterns in `first`.
 Row replace_first(Row const& row, Row first)
 {
     first.insert(first.end(), row.begin() + 1, row.end());
     return first;
 }
 
-/// A row for every alternative of an `a | b` in the first column.
+/// Appends one row for every alternative of an `a | b` in the first column.
 void expand(Row const& row, std::vector<Row>& rows)
 {
     Pattern const* first = strip_bindings(row[0]);
@@ -41,7 +41,8 @@ class WitnessSearch {
 public:
     explicit WitnessSearch(TypeRef scrutinee) : scrutinee_(scrutinee) {}
 
-    /// Values that match `wanted` and none of `rows`; at most `limit`. Empty: not useful.
+    /// Returns at most `limit` values that match `wanted` and none of `rows`. An empty result means
+    /// that `wanted` is not useful.
     std::vector<Witness> run(std::vector<Row> const& rows, Row const& wanted, std::size_t limit)
     {
         first_type_ = scrutinee_;
@@ -57,7 +58,8 @@ private:
                                     std::size_t limit);
 
     TypeRef scrutinee_;
-    TypeRef first_type_ = nullptr; // of the very first column, split even where all is `_`
+    // The outermost column is split even if all its patterns are `_`.
+    TypeRef first_type_ = nullptr;
     int steps_ = 0;
 };
 
@@ -89,7 +91,7 @@ std::vector<Witness> WitnessSearch::find(std::vector<Row> const& rows, Row const
     return found;
 }
 
-/// As `find`, with the first column free of alternatives.
+/// Continues `find` once the first column has no alternatives left.
 std::vector<Witness> WitnessSearch::find_for(Pattern const* first, std::vector<Row> const& rows,
                                              Row const& wanted, std::size_t limit)
 {
@@ -119,7 +121,7 @@ std::vector<Witness> WitnessSearch::find_for(Pattern const* first, std::vector<R
     return found;
 }
 
-/// As `find`, for values whose first column was built by `constructor`.
+/// Continues `find` for the values whose first column was built by `constructor`.
 std::vector<Witness> WitnessSearch::find_under(Constructor const& constructor, TypeRef type,
                                                std::vector<Row> const& rows, Row const& wanted,
                                                std::size_t limit)
@@ -143,7 +145,7 @@ std::vector<Witness> WitnessSearch::find_under(Constructor const& constructor, T
     return found;
 }
 
-/// Whether the pattern takes every value of its case; null if it is of another form.
+/// Returns the case if the pattern matches every value of one case, and null otherwise.
 Case const* whole_case(Pattern const* pattern)
 {
     if (!pattern || pattern->kind != PatternKind::case_)
@@ -154,8 +156,8 @@ Case const* whole_case(Pattern const* pattern)
     return whole ? made.case_ : nullptr;
 }
 
-/// Most matches are simple, and the search is not needed to see that nothing hides an arm: it
-/// takes a case of which no arm before it takes anything.
+/// A fast path for simple matches. Returns true if the pattern matches a whole case that no earlier
+/// arm mentions, so that the arm is certainly reachable.
 bool clearly_reached(std::vector<Row> const& before, Pattern const* pattern)
 {
     Pattern const* const wanted = strip_bindings(pattern);
@@ -168,7 +170,8 @@ bool clearly_reached(std::vector<Row> const& before, Pattern const* pattern)
     });
 }
 
-/// ... or that they take everything: one of them does, or each case has an arm of its own.
+/// A fast path for simple matches. Returns true if one row matches everything, or if every case has
+/// a row that matches all its values.
 bool clearly_complete(TypeRef scrutinee, std::vector<Row> const& rows)
 {
     std::vector<Case const*> cases;

@@ -1,4 +1,4 @@
-//! Whether the arms of a `match` or `receive` cover every value, and which arms can never run.
+//! Finds out whether the arms of a `match` or `receive` cover every value, and which never run.
 //!
 //! The usefulness algorithm of Luc Maranget, "Warnings for pattern matching", Journal of Functional
 //! Programming 17(3), 2007: a row of patterns is useful if some value matches it and no row above
@@ -24,11 +24,11 @@ namespace janus::semantics {
 
 struct ArmPattern {
     Pattern const* pattern = nullptr;
-    bool has_guard = false; // it may refuse what its pattern matches
+    bool has_guard = false; // a guard may reject a value that the pattern matches
 };
 
 struct Coverage {
-    /// Patterns of values that no arm takes, as the user would write them: at most five, then "…".
+    /// Patterns for the values that no arm matches, in Janus syntax: at most five, and then "…".
     std::vector<std::string> missing;
     /// Indices of arms that never run.
     std::vector<std::size_t> unreachable;
@@ -36,10 +36,11 @@ struct Coverage {
     bool exhaustive() const { return missing.empty(); }
 };
 
-/// The pattern was refused: what it would have matched nobody knows.
+/// Returns whether the pattern has an error, so that it is unknown which values it would match.
 bool has_pattern_error(Pattern const& pattern);
 
-/// `scrutinee` is what all patterns are matched against; for a `receive`, the protocol.
+/// Checks the arms against `scrutinee`, the type that is matched. For a `receive` it is the
+/// protocol.
 Coverage check_coverage(TypeRef scrutinee, std::vector<ArmPattern> const& arms);
 
 } // namespace janus::semantics

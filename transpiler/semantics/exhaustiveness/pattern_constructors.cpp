@@ -49,7 +49,8 @@ std::vector<Constructor> split_texts(Column const& column)
     return constructors;
 }
 
-/// Beyond the longest list that some pattern tells apart, one more length stands for all others.
+/// Splits lists by length. One open constructor represents all lengths that no pattern
+/// distinguishes.
 std::vector<Constructor> split_lengths(TypeRef type, Column const& column)
 {
     if (type->kind == TypeKind::array)
@@ -79,7 +80,7 @@ void add_cases(TypeRef type, std::vector<Constructor>& constructors)
         constructors.push_back({.kind = Kind::other});
 }
 
-/// The cases of the open set that are mentioned; there are always others.
+/// Splits the open type `Error` into the cases that the column mentions, and all other errors.
 std::vector<Constructor> split_open_errors(Column const& column)
 {
     std::vector<Constructor> constructors;
@@ -98,7 +99,8 @@ std::vector<Constructor> split_open_errors(Column const& column)
     return constructors;
 }
 
-/// Structs are matched whole, by literals (strings) or by lengths (lists): the patterns tell.
+/// Splits a struct according to its patterns: by length for a list, by literal for a string, and
+/// otherwise not at all.
 std::vector<Constructor> split_by_patterns(TypeRef type, Column const& column)
 {
     for (Pattern const* pattern : column) {

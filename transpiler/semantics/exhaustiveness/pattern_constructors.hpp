@@ -1,6 +1,6 @@
-//! How the values of a type are built, as far as the patterns of one column tell them apart: the
-//! cases of an enum, the stretches between the integers that are mentioned, the lengths of a list.
-//! Internal to the exhaustiveness check. Pure; any thread.
+//! Splits a type into the constructors that the patterns of one column distinguish: the cases of an
+//! enum, the intervals between the integers mentioned, or the lengths of a list. Internal to the
+//! exhaustiveness check.
 #pragma once
 
 #include "semantics/exhaustiveness/pattern_literals.hpp"
@@ -12,11 +12,11 @@
 
 namespace janus::semantics {
 
-/// Values that all patterns of a column treat alike.
+/// A set of values that all patterns of a column treat alike.
 struct Constructor {
     enum class Kind : std::uint8_t {
-        whole, // the only shape: tuple, struct
-        truth, // low: 0 or 1
+        whole, // the only constructor of a tuple or a struct
+        truth, // a boolean; `low` is 0 or 1
         case_,
         none,
         some,
@@ -24,36 +24,37 @@ struct Constructor {
         error,
         interval, // low to high, both included
         text,     // string, bytes, float
-        length,   // of a list; open: that or more
+        length,   // lists of `arity` elements, or of at least that many if `open`
         other,    // everything the column does not mention
     };
     Kind kind{};
     std::size_t arity = 0;
     Case const* case_ = nullptr;
-    Variants const* variants = nullptr; // of the case
+    Variants const* variants = nullptr; // the type that declares `case_`
     SortableInteger low = 0;
     SortableInteger high = 0;
     std::string key{};
     bool open = false;
 };
 
-/// The pattern that decides: bindings and their like taken off. Null: matches everything.
+/// Returns the pattern inside any bindings. Returns null for a wildcard and for an opaque leaf.
 Pattern const* strip_bindings(Pattern const* pattern);
 
-/// Whether it depends on something not known when compiling (or not worth modelling), so that it
-/// must count as "anything, perhaps".
+/// Returns whether the pattern depends on a value that is unknown at compile time or not modelled.
+/// Such a pattern may match any value, but is not certain to match one.
 bool is_opaque(Pattern const& pattern);
 
-/// All constructors of a type, fine enough for the patterns given (all of them `strip_bindings`s).
+/// Returns all constructors of a type, split finely enough for the patterns of the column. The
+/// patterns must be results of `strip_bindings`.
 std::vector<Constructor> split(TypeRef type, std::vector<Pattern const*> const& column);
 
-/// Whether the pattern takes values of that constructor.
+/// Returns whether the pattern matches values of the constructor.
 bool covers(Pattern const& pattern, Constructor const& constructor);
 
-/// The patterns for the constructor's parts; null elements match everything.
+/// Returns the subpatterns for the parts of the constructor. A null element matches everything.
 std::vector<Pattern const*> parts(Pattern const& pattern, Constructor const& constructor);
 
-/// The constructor as a pattern around the texts of its parts.
+/// Formats the constructor as a pattern, given the texts of its parts.
 std::string pattern_text(TypeRef type, Constructor const& constructor,
                          std::vector<std::string> const& parts);
 

@@ -1,6 +1,5 @@
-//! Literal and range patterns in a form that compares: integers and characters as stretches of one
-//! number line, strings, bytes and floats as keys. Internal to the exhaustiveness check. Pure; any
-//! thread.
+//! Converts literal and range patterns to a comparable form. Integers and characters become
+//! intervals, and strings, bytes and floats become keys. Internal to the exhaustiveness check.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -10,19 +9,19 @@
 
 namespace janus::semantics {
 
-/// Integers of every type, moved so that they sort as unsigned numbers.
+/// An integer of any type, biased so that signed values also sort correctly as unsigned numbers.
 __extension__ typedef unsigned __int128 SortableInteger;
 
-/// References and `unique` types are matched as what is inside.
+/// Returns the type inside any references and `unique` types, which patterns look through.
 TypeRef matched_type(TypeRef type);
 
 bool is_ordinal(TypeRef type);
 SortableInteger min_ordinal(TypeRef ordinal_type);
 SortableInteger max_ordinal(TypeRef ordinal_type);
 
-/// Integers, characters and booleans; null for others.
+/// Returns the value of an integer, character or boolean literal, and nothing for other values.
 std::optional<SortableInteger> ordinal(TypeRef type, Expr const* value);
-/// Equal for equal strings, bytes and floats; null for others.
+/// Returns a key that is equal for equal string, bytes or float literals, and nothing otherwise.
 std::optional<std::string> text_key(Expr const* value);
 bool is_null(Expr const* value);
 
@@ -32,10 +31,10 @@ struct Interval {
     bool empty;
 };
 
-/// The integers that a literal or range pattern covers.
+/// Returns the integers that a literal or range pattern covers, or nothing if they are unknown.
 std::optional<Interval> interval_of(TypeRef type, Pattern const& pattern);
 
-/// A literal or range that is not known when compiling, or not worth modelling.
+/// Returns whether the pattern is a bit pattern, or a literal or range that the check cannot model.
 bool is_opaque_leaf(Pattern const& pattern);
 
 } // namespace janus::semantics

@@ -21,7 +21,7 @@ std::string joined(std::vector<std::string> const& parts)
     return text;
 }
 
-/// `{ x: 0, .. }`: what nobody asks for is left out.
+/// Formats fields as `{ x: 0, .. }`, leaving out those that are wildcards.
 template <class Fields> std::string record(Fields const& fields, std::vector<std::string> parts)
 {
     std::vector<std::string> shown;
@@ -39,7 +39,7 @@ std::string case_text(Constructor const& constructor, std::vector<std::string> c
     Case const& case_ = *constructor.case_;
     std::string text = constructor.variants ? std::string{constructor.variants->name} : "Error";
     text += "." + std::string{case_.name};
-    if (all_wildcards(parts)) // the name says it
+    if (all_wildcards(parts)) // The name alone matches any payload.
         return text;
     return case_.tuple ? text + "(" + joined(parts) + ")"
                        : text + " " + record(case_.fields, parts);
@@ -61,7 +61,8 @@ std::string number_text(TypeRef type, SortableInteger value)
     return value < zero ? "-" + decimal(zero - value) : decimal(value - zero);
 }
 
-/// Stretches that reach the end of the type need a wildcard, so that is what they print as.
+/// Formats an interval. One that reaches a limit of its type is shown as `_`, because the
+/// programmer will want to cover it with a wildcard.
 std::string interval_text(TypeRef type, Constructor const& interval)
 {
     if (interval.low == min_ordinal(type) || interval.high == max_ordinal(type))

@@ -10,7 +10,7 @@ namespace janus::semantics {
 
 namespace {
 
-/// The variable or other value that the receiver is a part of.
+/// Returns the variable or other value that the receiver is a part of.
 Expr const& root_of_receiver(Expr const& receiver)
 {
     bool const is_new_value =
@@ -19,7 +19,7 @@ Expr const& root_of_receiver(Expr const& receiver)
     return whole ? root_of_receiver(*whole) : receiver;
 }
 
-/// A call of a method of the program on a value other than a `&dyn`.
+/// Returns whether the call is of a method of the program, on a value other than a `&dyn`.
 bool has_static_receiver(Call const& call)
 {
     Function const& method = *call.function;
@@ -257,7 +257,7 @@ void ChangingCalls::find_self_calls()
     }
 }
 
-/// Spreads from the trait methods that some impl implements by a change to all that call them.
+/// Finds the trait methods that some impl implements by changing `self`, and all their callers.
 void ChangingCalls::find_candidates()
 {
     std::unordered_multimap<Function const*, Function const*> callers;

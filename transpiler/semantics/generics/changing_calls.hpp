@@ -22,11 +22,12 @@ public:
     /// their `self`. All bodies must have been checked without errors.
     explicit ChangingCalls(Environment& environment);
 
-    /// Whether `method` changes a receiver of this type or, if the type has type parameters,
-    /// whether it may do so. `trait` is that of `Call::trait`.
+    /// Returns whether `method` changes a receiver of this type or, if the type has type
+    /// parameters, whether it may do so. `trait` is the `Call::trait` of the call.
     bool changes(Function const& method, TypeRef receiver, TypeRef trait) const;
 
-    /// Whether `module` and its imports alone show that the trait's method may change `self`.
+    /// Returns whether `module` and its imports alone show that the trait's method may change
+    /// `self`.
     bool is_known_to_change(Function const& trait_method, Module const& module) const;
 
     /// Adds the requirements of those calls in the definition whose receiver cannot be changed.

@@ -19,7 +19,7 @@ std::vector<TypeRef> types_of(std::vector<TypeParameter> const& generics)
     return types;
 }
 
-/// What a function of the library needs of its first type argument beyond its declared bounds.
+/// Returns what a library function requires of its first type argument beyond its declared bounds.
 std::optional<Need> need_of_library(std::string_view cpp_name)
 {
     if (cpp_name == "janus::zeros<>")
@@ -152,7 +152,7 @@ void RequirementCollector::add(Actor& actor)
     for (Field const& field : actor.state) {
         if (actor.grain && !field.transient)
             require(need::Storable{.may_be_transient = true}, {field.type}, field.span);
-        // A grain's `Reply` begins as one that answers nobody.
+        // A `Reply` in a grain's state needs no initial value, because it starts out disconnected.
         bool const is_reply = field.type && field.type->structure == environment_.builtins.reply;
         if (!field.initial && !(actor.grain && is_reply))
             require(need::ZeroValue{field.name}, {field.type}, field.span);

@@ -14,7 +14,7 @@ namespace janus::semantics {
 
 namespace {
 
-/// An instance that needs the same definition this many times over is taken to grow without end.
+/// A definition that instantiates itself to this depth is assumed to grow without end.
 constexpr std::size_t max_recursive_instances = 64;
 
 /// More uses than this between the first use and an unmet requirement are not listed.
@@ -95,7 +95,7 @@ private:
     std::vector<Pending> pending_;
 };
 
-/// Returns false if the instances grow without end, so that checking cannot go on.
+/// Returns false if the instances grow without end, so that checking cannot continue.
 bool InstanceCheck::check_from(Module& root, Requirement const& first)
 {
     pending_ = {{first, nullptr}};

@@ -20,7 +20,7 @@ struct ZeroValue {
 struct Sendable {};
 struct Storable {
     bool may_be_transient = false; // `@transient` would lift the requirement
-    bool is_key = false;           // of a grain, so its encoding must never change
+    bool is_key = false;           // the type is a grain's key, so its encoding must never change
 };
 /// The type's range includes a literal.
 struct FitsLiteral {

@@ -17,7 +17,7 @@ namespace janus::semantics {
 
 namespace {
 
-/// The rules that look at one type and nothing else.
+/// The rules that depend on a single type.
 class TypeRules {
 public:
     using Problem = std::optional<Diagnostic>;

@@ -42,7 +42,7 @@ struct Path {
     bool has(PathStep::Kind kind, std::size_t from = 0) const;
     /// Returns whether every step is `fixed`, so that the part never moves.
     bool is_fixed() const;
-    /// Returns the rest of the path behind its last `view` step, as a path without a variable.
+    /// Returns the rest of the path after its last `view` step, as a path without a variable.
     std::optional<Path> after_view() const;
 
     friend auto operator<=>(Path const&, Path const&) = default;

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t none = std::numeric_limits<std::size_t>::max();
 
-/// Tarjan's algorithm, with a stack of its own.
+/// Tarjan's algorithm, with an explicit stack so that long chains cannot overflow the call stack.
 class Search {
 public:
     explicit Search(Edges const& edges)
@@ -74,7 +74,7 @@ private:
     Edges const& edges_;
     std::vector<std::size_t> order_;
     std::vector<std::size_t> lowest_;
-    std::vector<std::size_t> open_; // entered, in no component yet
+    std::vector<std::size_t> open_; // visited nodes that have no component yet
     std::vector<Step> steps_;
     std::size_t entered_ = 0;
     std::size_t complete_ = 0;

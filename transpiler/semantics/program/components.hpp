@@ -1,4 +1,4 @@
-//! The nodes of a graph that lead back to each other. Pure; any thread.
+//! Finds the strongly connected components of a directed graph.
 #pragma once
 
 #include <cstddef>
@@ -6,11 +6,11 @@
 
 namespace janus::semantics {
 
-/// For each node those that an edge leads to.
+/// Adjacency lists: the targets of the edges of each node.
 using Edges = std::vector<std::vector<std::size_t>>;
 
-/// The component of each node: two nodes have the same number if each leads to the other. Takes
-/// time linear in nodes and edges, and no stack however long a chain is.
+/// Returns the component number of each node. Two nodes have the same number if each is reachable
+/// from the other. Takes time linear in nodes and edges, and does not recurse.
 std::vector<std::size_t> components(Edges const& edges);
 
 } // namespace janus::semantics

@@ -105,7 +105,7 @@ std::string locals_text(std::vector<Local*> const& locals)
     return "(" + text + ")";
 }
 
-/// A mark in front of what may wait.
+/// Returns the prefix for code that may suspend.
 std::string waiting(bool suspends)
 {
     return suspends ? "async " : "";

@@ -1,6 +1,6 @@
-//! A checked program as text, for people and for golden tests (`janusc dump program`). Looks like
-//! Janus with everything spelled out: types of all locals, every conversion, what suspends, what
-//! closures capture. Depends on nothing but the program, so equal programs print alike. Pure.
+//! Prints a checked program, for `janusc dump program` and for golden tests. The output resembles
+//! Janus, but spells out the types of locals, conversions, suspension and captures. It is
+//! deterministic.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -9,7 +9,7 @@
 
 namespace janus::semantics {
 
-/// The modules to be emitted, in order.
+/// Returns the text of the modules that are to be emitted, in order.
 std::string dump(Program const& program);
 
 } // namespace janus::semantics

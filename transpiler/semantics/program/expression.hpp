@@ -1,6 +1,5 @@
-//! Expressions, statements and patterns of the checked program. Include
-//! "semantics/program/program.hpp". Nodes are arena structs like those of the syntax tree:
-//! `as<T>(node)` goes down, `kind` chooses.
+//! The expressions and statements of the checked program. Include "semantics/program/program.hpp"
+//! instead of this file. Nodes live in an arena: test `kind`, and then downcast with `as<T>(node)`.
 #pragma once
 
 #include "semantics/program/intrinsic.hpp"
@@ -28,7 +27,7 @@ struct Pattern;
 enum class LocalKind : std::uint8_t { variable, parameter, state, actor_parameter };
 /// A variable, parameter, state field or actor parameter.
 struct Local {
-    std::string_view name; // empty: made by semantics
+    std::string_view name; // empty for a temporary that the compiler has introduced
     Span span;
     TypeRef type = nullptr;
     LocalKind kind = LocalKind::variable;
@@ -36,10 +35,10 @@ struct Local {
     bool constant = false; // declared with `const`
     bool used = false;
     bool assigned = false;        // written after its initialisation
-    bool shared_cell = false;     // a `var` captured by a closure: lives in a cell both sides share
+    bool shared_cell = false;     // a captured `var` that lives in a cell shared with the closure
     bool self = false;            // a method's `self`
-    bool reference = false;       // `&mut`: another name for a place of somebody else
-    Function* function = nullptr; // a nested function: the local is its closure
+    bool reference = false;       // a `&mut` reference to another place
+    Function* function = nullptr; // set for a nested function, whose closure the local holds
     /// The place that `let name = &mut place` or `place?.` names; null for any other local.
     Expr* stands_for = nullptr;
     /// The value of a `let` that is a slice; null for any other local.
@@ -107,7 +106,7 @@ struct Expr {
     bool copies_objects = false; // the value is stored, and needs its own trait objects
 };
 
-/// integer (of any integer type, or char; as two's complement 128 bits), boolean.
+/// An integer, character or boolean literal, as a 128-bit two's complement number.
 struct Integer : Expr {
     std::uint64_t low = 0;
     std::uint64_t high = 0; // sign extension for negative values
@@ -116,7 +115,7 @@ struct Integer : Expr {
 struct Floating : Expr {
     double value = 0;
 };
-/// string, bytes.
+/// A string or bytes literal.
 struct Text : Expr {
     std::string_view value;
 };
@@ -130,16 +129,16 @@ struct GlobalRef : Expr {
 struct FunctionRef : Expr {
     Function* function = nullptr;
     NodeList<TypeRef> type_arguments;
-    bool confined = false; // as of a Closure
+    bool confined = false; // see `Closure::confined`
 };
 /// A resolved call. Every parameter has its argument; the receiver of a method is arguments[0].
 struct Call : Expr {
     Function* function = nullptr;
     NodeList<TypeRef> type_arguments;
     NodeList<Expr*> arguments;
-    TypeRef static_owner = nullptr; // Type.method(…) without self
-    TypeRef trait = nullptr;        // of a method of a trait: that trait with its type arguments
-    bool in_parallel = false;       // of `serve`: its handler shares nothing with anybody
+    TypeRef static_owner = nullptr; // the `Type` of a static call `Type.method(…)`
+    TypeRef trait = nullptr;        // for a trait's method, that trait with its type arguments
+    bool in_parallel = false; // for `serve`: the handler shares nothing, so it may run in parallel
 };
 struct CallValue : Expr {
     Expr* callee = nullptr;
@@ -161,9 +160,9 @@ struct Index : Expr {
 };
 struct Slice : Expr {
     Expr* base = nullptr;
-    Expr* low = nullptr;   // null: from the start
-    Expr* high = nullptr;  // null: to the end
-    bool exclusive = true; // the high bound
+    Expr* low = nullptr;   // null means from the start
+    Expr* high = nullptr;  // null means to the end
+    bool exclusive = true; // whether `high` is excluded
 };
 enum class UnaryOp : std::uint8_t { negate, not_, bit_not };
 struct Unary : Expr {
@@ -190,14 +189,14 @@ enum class BinaryOp : std::uint8_t {
     power,
     concatenate,
 };
-/// Operands have the same type (shifts: any integer on the right). On integers checked, unless the
-/// compile says wrap.
+/// Both operands have the same type, except that a shift takes any integer on the right. Integer
+/// overflow is checked unless the program is compiled with `--wrap`.
 struct Binary : Expr {
     BinaryOp op{};
     Expr* left = nullptr;
     Expr* right = nullptr;
 };
-/// and_, or_: short-circuit.
+/// A short-circuiting `and` or `or`.
 struct Logical : Expr {
     Expr* left = nullptr;
     Expr* right = nullptr;
@@ -216,31 +215,31 @@ enum class Conversion : std::uint8_t {
     unwrap_unique,  // unique T → T
     to_slice,       // array, list → slice
     to_list,        // slice → list: a copy
-    forget,         // a value in a void place
+    forget,         // discards a value where `void` is expected
     narrow_ref,     // ActorRef[A | B] → ActorRef[A]
     character,      // integer ↔ char
-    to_string_text, // Bytes ↔ String where the language says they are one
+    to_string_text, // Bytes ↔ String, where the language allows it implicitly
     plain_function, // fn → async fn
     one_of,         // a message of A → A | B
 };
 struct Convert : Expr {
     Conversion conversion{};
     Expr* operand = nullptr;
-    bool shares = false; // dynamic: an argument that stands for the operand, not for a copy
+    bool shares = false; // a `&dyn` argument that refers to the operand instead of a copy
 };
-/// Every field has its value, in declaration order.
+/// Constructs a struct. Every field has a value, in declaration order.
 struct Construct : Expr {
     NodeList<Expr*> fields;
 };
-/// A case with payload, or any case of a message or error. type is the variants type.
+/// Constructs a case of a type that is not a payload-free enum.
 struct ConstructCase : Expr {
     Case const* case_ = nullptr;
-    NodeList<Expr*> fields; // a null field: the Reply that ask fills in
+    NodeList<Expr*> fields; // null for the `Reply` that `ask` fills in
 };
 struct EnumCase : Expr {
     Case const* case_ = nullptr;
 };
-/// tuple, list.
+/// A tuple or list literal.
 struct Many : Expr {
     NodeList<Expr*> elements;
 };
@@ -248,7 +247,7 @@ struct Repeat : Expr {
     Expr* value = nullptr;
     Expr* count = nullptr;
 };
-/// keys and values alternate.
+/// A map literal. Keys and values alternate in `entries`.
 struct MapLiteral : Expr {
     NodeList<Expr*> entries;
 };
@@ -257,10 +256,10 @@ struct RangeValue : Expr {
     Expr* high = nullptr;
     bool exclusive = false;
 };
-/// As a statement its type is void. `otherwise` may be null then.
+/// An `if`. As a statement it has the type `void`, and `otherwise` may be null.
 struct If : Expr {
     Expr* condition = nullptr;
-    Pattern* pattern = nullptr; // if let: matched against `condition`
+    Pattern* pattern = nullptr; // for `if let`, the pattern that `condition` must match
     Expr* then = nullptr;
     Expr* otherwise = nullptr;
 };
@@ -270,8 +269,8 @@ struct MatchArm {
     Expr* guard = nullptr;
     Expr* body = nullptr;
 };
-/// First matching arm. `exhaustive`: no fall-through possible; otherwise a statement does nothing
-/// and a value panics P005.
+/// Runs the first matching arm. If the match is not `exhaustive` and no arm matches, a statement
+/// does nothing, and a match that must yield a value panics with P005.
 struct Match : Expr {
     Expr* value = nullptr;
     NodeList<MatchArm> arms;
@@ -279,14 +278,14 @@ struct Match : Expr {
 };
 struct Block : Expr {
     NodeList<Stmt*> statements;
-    Expr* value = nullptr; // null: type is void or never
+    Expr* value = nullptr; // null if the type is `void` or `never`
 };
-/// `e?`, `try e`: leaves the function with the error (converted to its error type) or with null.
+/// `e?` or `try e`, which returns null or the converted error from the function if `e` has failed.
 struct Propagate : Expr {
     Expr* operand = nullptr;
     bool option = false;
 };
-/// Value of a T ! E, or the handler's; `binding` is the error.
+/// Yields the value of a `T ! E`, or else runs `handler` with the error in `binding`.
 struct Catch : Expr {
     Expr* operand = nullptr;
     Local* binding = nullptr; // may be null
@@ -297,42 +296,43 @@ struct Coalesce : Expr {
     Expr* operand = nullptr;
     Expr* otherwise = nullptr;
 };
-/// `x?.f(…)`: `body` uses `local`, the value inside; the result is an option (flattened if `body`
-/// is one).
+/// `x?.f(…)`. If the option has a value, `body` runs with that value in `local`. The result is an
+/// option, which is flattened if `body` itself yields an option.
 struct OptionChain : Expr {
     Expr* operand = nullptr;
     Local* local = nullptr;
     Expr* body = nullptr;
 };
 struct Closure : Expr {
-    Function* function = nullptr; // kind closure; parameters and body
+    Function* function = nullptr; // holds the parameters and the body
     NodeList<Local*> captures;
-    bool kept = false;         // somebody may have it longer than the code that made it runs
-    bool borrows_self = false; // it works on the `self` of the method around, not on a copy
-    bool confined = false;     // kept, and uses variables that others change: runs only at home
+    bool kept = false;         // may outlive the code that created it
+    bool borrows_self = false; // uses the `self` of the enclosing method instead of a copy
+    bool confined = false;     // is kept and shares variables, so it runs only where it was created
 };
 struct Let;
-/// Starts `closure`, which takes nothing, as a task. Its type is Task[T].
+/// Starts `closure`, which has no parameters, as a task. The expression has the type `Task[T]`.
 struct SpawnTask : Expr {
-    NodeList<Let*> evaluated; // what the spawner evaluates for it
-    Expr* nursery = nullptr;  // null: `async` outside of any
+    NodeList<Let*> evaluated; // operands that the spawner evaluates before the task starts
+    Expr* nursery = nullptr;  // null for a task outside any nursery
     Expr* closure = nullptr;
-    bool shares = false; // uses variables that others change: it takes turns with its spawner
+    bool shares = false; // shares variables, so it runs on the strand of its spawner
 };
-/// A block that ends when all its tasks have. Suspends. Of type void, or NurseryResult as a value.
+/// A block that suspends until all its tasks have ended. Its type is `void`, or `NurseryResult` if
+/// it is used as a value.
 struct NurseryBlock : Expr {
     enum class Form : std::uint8_t { propagates, caught, value };
     Local* nursery = nullptr;
-    Expr* limit = nullptr;  // null: none
-    Let* context = nullptr; // its cancellation and deadline are the nursery's; null: none
+    Expr* limit = nullptr;  // null if the number of tasks is unlimited
+    Let* context = nullptr; // supplies cancellation and a deadline; may be null
     Expr* body = nullptr;
     Form form{};
-    Local* error = nullptr;          // caught: what the handler names; may be null
-    Expr* handler = nullptr;         // caught
-    TypeRef propagates_as = nullptr; // the function's error type; null: the failure is thrown
-    NodeList<TypeRef> narrower;      // error types of tasks whose cases that one has too
+    Local* error = nullptr;          // the handler's variable in the form `caught`; may be null
+    Expr* handler = nullptr;         // only in the form `caught`
+    TypeRef propagates_as = nullptr; // the function's error type; if null, a failure is thrown
+    NodeList<TypeRef> narrower;      // error types of tasks that convert to `propagates_as`
 };
-/// A receive, or a send if there is a value.
+/// A case of a `select`. It sends `value`, or receives if `value` is null.
 struct SelectCase {
     Span span;
     Expr* channel = nullptr;
@@ -340,13 +340,13 @@ struct SelectCase {
     Local* local = nullptr; // what was received; may be null
     Expr* body = nullptr;
 };
-/// Suspends. One of `default_body`, `timeout` and `closed` says what happens without a case.
+/// Waits until a case is ready. If none is, `default_body`, `timeout_body` or `closed` runs.
 struct Select : Expr {
     NodeList<SelectCase> cases;
     Expr* timeout = nullptr; // milliseconds
     Expr* timeout_body = nullptr;
     Expr* default_body = nullptr;
-    Expr* closed = nullptr; // every channel is closed; never comes back
+    Expr* closed = nullptr; // runs when every channel is closed, and does not return
 };
 struct InterpolationPart {
     std::string_view text;
@@ -356,7 +356,7 @@ struct InterpolationPart {
 struct Interpolation : Expr {
     NodeList<InterpolationPart> parts;
 };
-/// return_ (value null: void), break_, continue_ (`loop` names the While or For they leave).
+/// A `return`, whose `value` may be null, or a `break` or `continue` of the statement `loop`.
 struct Jump : Expr {
     Expr* value = nullptr;
     Stmt* loop = nullptr;
@@ -383,16 +383,16 @@ struct Stmt {
     StmtKind kind{};
     Span span;
 };
-/// `let` and `var`. One local, or an irrefutable pattern.
+/// A `let` or `var`. It binds one of `local`, an irrefutable `pattern` and `global`.
 struct Let : Stmt {
     Local* local = nullptr;
     Pattern* pattern = nullptr;
-    Global* global = nullptr; // or a deferred one, which is made here
-    Expr* value = nullptr;    // null: zero value
+    Global* global = nullptr; // a deferred global of a script, which is initialised here
+    Expr* value = nullptr;    // null for the zero value
 };
 struct Assign : Stmt {
     Expr* target = nullptr; // local, global, field, index, tuple element
-    Expr* value = nullptr;  // compound: the right operand
+    Expr* value = nullptr;  // in a compound assignment, the right operand of `op`
     bool compound = false;
     BinaryOp op{};
 };
@@ -400,20 +400,20 @@ struct ExprStmt : Stmt {
     Expr* value = nullptr;
 };
 struct While : Stmt {
-    Expr* condition = nullptr;  // null: loop
-    Pattern* pattern = nullptr; // while let
+    Expr* condition = nullptr;  // null for `loop`
+    Pattern* pattern = nullptr; // set for `while let`
     Expr* body = nullptr;
     bool has_break = false;
     bool has_continue = false;
     bool labelled_jump = false; // some inner loop leaves or continues this one
-    bool may_yield = false;     // each round counts, and may end the turn
+    bool may_yield = false;     // each iteration costs a reduction, and may end the turn
 };
 struct For : Stmt {
     Pattern* pattern = nullptr; // irrefutable; two patterns over a map are a tuple pattern
-    Expr* iterable = nullptr;   // RangeValue is special: no list is made
+    Expr* iterable = nullptr;   // a `RangeValue` is iterated without creating a list
     Expr* body = nullptr;
     bool labelled_jump = false;
-    bool may_yield = false; // each round counts, and may end the turn
+    bool may_yield = false; // each iteration costs a reduction, and may end the turn
 };
 struct Defer : Stmt {
     Expr* body = nullptr;

@@ -95,7 +95,7 @@ std::string intrinsic_text(IntrinsicCall const& call, int depth)
     return text + (call.in_loop ? " in loop" : "") + "(" + joined(call.arguments, depth) + ")";
 }
 
-/// `{` and the lines inside `}`
+/// Formats a block as `do`, its indented lines and `end`.
 std::string block_text(Block const& block, int depth)
 {
     std::string text = "do\n";
@@ -155,7 +155,7 @@ std::string interpolation_text(Interpolation const& node, int depth)
     return text + ")";
 }
 
-/// Names, literals and what refers to a place.
+/// Formats names, literals and places. Returns an empty string for other expressions.
 std::string place_text(Expr const& node, int depth)
 {
     switch (node.kind) {
@@ -203,7 +203,7 @@ std::string place_text(Expr const& node, int depth)
     }
 }
 
-/// Expressions that build a value out of parts.
+/// Formats expressions that build a value from parts. Returns an empty string for others.
 std::string construction_text(Expr const& node, int depth)
 {
     switch (node.kind) {

@@ -1,5 +1,5 @@
-//! The texts of expressions, statements and patterns in a program's dump. Internal to the dump.
-//! `depth` is the indentation of the line the text begins on; later lines are indented absolutely.
+//! Formats expressions, statements and patterns for dump.cpp. `depth` is the indentation level of
+//! the line on which the text begins. Later lines of the text contain their full indentation.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -9,16 +9,16 @@
 
 namespace janus::semantics {
 
-/// `?` where the checker found none.
+/// Formats a type, or returns `?` if the checker has not assigned one.
 std::string dump_type(TypeRef type);
 std::string dump_expression(Expr const* expression, int depth);
 std::string dump_statement(Stmt const& statement, int depth);
 std::string dump_pattern(Pattern const* pattern);
 
-/// `name: T`, `var name: T`, `shared var name: T`
+/// Formats a local as `name: T`, `var name: T` or `shared var name: T`.
 std::string dump_local(Local const& local);
 std::string dump_function_name(Function const& function);
-/// `(a: i64, b: String = "x")`
+/// Formats the parameters as `(a: i64, b: String = "x")`.
 std::string dump_parameters(Function const& function, int depth);
 std::string dump_indentation(int depth);
 

@@ -17,7 +17,7 @@ void skip_digits(std::string_view& rest)
         rest.remove_prefix(1);
 }
 
-/// The letter at the end, 0 if there is none; `rest` is what nobody understands.
+/// Parses a format and returns its final letter, or 0. Any input that is invalid remains in `rest`.
 char read_letter(std::string_view& rest)
 {
     if (rest.size() >= 2 && is_align(rest[1]))

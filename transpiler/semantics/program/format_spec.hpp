@@ -1,5 +1,5 @@
-/// The format behind a `:` in an interpolated string: `[fill][<|>|^][0][width][.digits][letter]`,
-/// as the runtime's janus::format_text reads it.
+//! Validates the format after the `:` in an interpolated string. The syntax is that of the
+//! runtime's `janus::format_text`: `[fill][<|>|^][0][width][.digits][letter]`.
 #pragma once
 
 #include "semantics/program/type.hpp"
@@ -9,7 +9,7 @@
 
 namespace janus::semantics {
 
-/// The problem it has with values of the type; empty: none.
+/// Returns an error message if the format is invalid for the type, and an empty string otherwise.
 std::string format_error(std::string_view format, TypeRef type);
 
 } // namespace janus::semantics

@@ -1,5 +1,5 @@
-//! Inference variables of one body: what a literal or an empty collection may still become.
-//! Numbered from zero in each body; `finish` gives every variable its final type.
+//! Type inference within one body. A variable stands for a type that is not known yet, such as that
+//! of a literal or of the elements of an empty list. `finish` gives each variable its final type.
 #pragma once
 
 #include "semantics/program/type.hpp"
@@ -15,23 +15,25 @@ class Inference {
 public:
     explicit Inference(TypeTable& types) : types_(types) {}
 
+    /// Creates a variable. `origin` is where an error is reported if the variable is never bound.
     TypeRef fresh(VariableKind kind, source::Span origin);
-    /// Follows variables at the top only.
+    /// Returns the binding of the type if it is a bound variable. Its arguments are not resolved.
     TypeRef resolve(TypeRef type) const;
-    /// Follows variables everywhere.
-    /// For messages: as `deep`, and an open number is what it would become.
+    /// Returns the type for a message. Works like `deep`, but shows unbound numbers as `i64` or
+    /// `f64`.
     TypeRef shown(TypeRef type);
+    /// Returns the type with all bound variables in it replaced, at any depth.
     TypeRef deep(TypeRef type);
-    /// Makes both the same type by binding variables. False (and possibly some bindings) if they
-    /// cannot be.
+    /// Binds variables so that the two types are equal. Returns false if that is impossible; some
+    /// variables may have been bound by then.
     bool unify(TypeRef left, TypeRef right);
     bool is_variable(TypeRef type, VariableKind kind) const;
     void bind(TypeRef variable, TypeRef type);
-    /// Variables still open in the type become the error type, so that no report asks for them.
+    /// Binds the unconstrained variables in the type to `error`, so that they cause no more errors.
     void poison(TypeRef type, TypeRef error);
 
-    /// As `deep`, with the defaults: integers i64, floats f64. A variable nothing fixed becomes the
-    /// error type and its origin is added to `unresolved`.
+    /// Works like `deep`, and defaults integers to `i64` and floats to `f64`. Any other unbound
+    /// variable becomes the error type, and its origin is appended to `unresolved`.
     TypeRef finish(TypeRef type, std::vector<source::Span>& unresolved);
     void reset() { variables_.clear(); }
 

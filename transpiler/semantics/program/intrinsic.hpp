@@ -5,51 +5,53 @@
 
 namespace janus::semantics {
 
-/// Operations without an ordinary call form. Arguments by kind:
+/// The comment on each operation lists the arguments of its `IntrinsicCall`, with optional ones in
+/// brackets. Names in backticks are members of `IntrinsicCall`.
 enum class Intrinsic : std::uint8_t {
-    spawn_actor,      // actor; arguments of the constructor
-    start_supervisor, // supervisor; its arguments. Suspends
-    grain_reference,  // actor; its key
-    activate_grain,   // actor; its key
-    send,             // target, ConstructCase (or a whole message). `in_loop`: suspends
+    spawn_actor,      // constructor arguments for `actor`
+    start_supervisor, // arguments for `supervisor`; suspends
+    grain_reference,  // the key of the grain `actor`
+    activate_grain,   // the key of the grain `actor`
+    send,             // target, message; suspends if `in_loop`
     try_send,         // target, message
     send_after,       // milliseconds, target, message
-    ask,              // target, ConstructCase, timeout in ms or null. Suspends
+    ask,              // target, case, timeout in milliseconds or null; suspends
     self_ref,
-    stop_self,        // reason or nothing
-    cluster_idle,     // suspends
-    cluster_run,      // suspends
-    supervisor_child, // supervisor, id; type is ActorRef[M] (or an option of one for a computed id)
-    start_child,      // supervisor, id, arguments…; `actor` is the child's. Suspends
+    stop_self,    // [reason]
+    cluster_idle, // suspends
+    cluster_run,  // suspends
+    /// Supervisor, id; returns an `ActorRef`, which is optional if the id is computed.
+    supervisor_child,
+    start_child, // supervisor, id, constructor arguments for `actor`; suspends
     print,
     println,
     eprint,
     eprintln,   // any values
-    log,        // `text` = level; message, then alternating (Text name, value)
+    log,        // message, then alternating names and values; `text` is the level
     assert_,    // condition, [message]
-    open_error, // Error.name(args): `text` = name; arguments
+    open_error, // the arguments of `Error.name(…)`; `text` is the name
     print_int,  // an integer or bool
     abs,
     min,
     max,
     cache_get,
     cache_put,
-    cache_drop,  // with Caching: key, [value, milliseconds]
-    to_text,     // the text of any value
-    error_name,  // which case an error is
-    format_text, // value; `text` = format
-    flags_has,   // flags, flags: all of the second are in the first
+    cache_drop,  // key; `cache_put` also takes a value and milliseconds
+    to_text,     // any value
+    error_name,  // an error; returns the name of its case
+    format_text, // value; `text` is the format
+    flags_has,   // two sets of flags; tests whether the first includes the second
     whereis,
-    deactivate, // a grain's reference
+    deactivate, // a reference to a grain
     hash,
-    await_task,      // a Task[T]. Suspends
+    await_task,      // a task; suspends
     remind,          // name, milliseconds, period in milliseconds or null
     forget,          // name
-    old_field,       // in a migration: `text` = name
-    old_has,         // in a migration: name
-    receive_message, // of the actor's mailbox: [milliseconds]. Suspends
-    acknowledgement, // of the message received last
-    unhandled,       // a message that no arm took
+    old_field,       // none; reads the field `text` in a schema migration
+    old_has,         // the name of a field, in a schema migration
+    receive_message, // [timeout in milliseconds]; suspends
+    acknowledgement, // none; returns the implicit reply of the last message received
+    unhandled,       // a message that no arm matched
 };
 
 } // namespace janus::semantics

@@ -1,11 +1,11 @@
-//! Whether evaluating an expression may end more than itself: the function around it by `return` or
-//! `?`, a loop by `break` or `continue`. No errors; not thread-safe for one program.
+//! Detects jumps inside an expression.
 #pragma once
 
 #include "semantics/program/program.hpp"
 
 namespace janus::semantics {
 
+/// Returns whether the expression contains `return`, `?`, `break` or `continue` outside closures.
 bool leaves(Expr& expression);
 
 } // namespace janus::semantics

@@ -1,4 +1,4 @@
-//! Whether an integer literal is a value of a type.
+//! Checks integer literals against the range of their type.
 #pragma once
 
 #include "semantics/program/expression.hpp"

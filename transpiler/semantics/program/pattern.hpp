@@ -30,29 +30,29 @@ enum class PatternKind : std::uint8_t {
 struct Pattern {
     PatternKind kind{};
     Span span;
-    TypeRef type = nullptr; // of what it is matched against
+    TypeRef type = nullptr; // the type of the value that is matched
 };
-/// `local` takes the value, then `inner` (if any) must match too.
+/// Binds the value to `local`. If there is an `inner` pattern, the value must match it too.
 struct BindingPattern : Pattern {
     Local* local = nullptr;
     Pattern* inner = nullptr;
 };
-/// literal, not_literal; range has both.
+/// A literal, a negated literal, or a range from `value` to `high`.
 struct LiteralPattern : Pattern {
     Expr* value = nullptr;
     Expr* high = nullptr;
     bool exclusive = false;
 };
-/// tuple, either; some, ok, error have one element.
+/// A tuple or a list of alternatives, or a `Some`, `Ok` or `Err` with one element.
 struct ManyPattern : Pattern {
     NodeList<Pattern*> elements;
 };
-/// `elements` is parallel to the case's (or struct's) fields; null where the field is not looked
-/// at.
+/// Matches a case. `elements` is parallel to its fields, with null for a field that is ignored.
 struct CasePattern : Pattern {
     Case const* case_ = nullptr;
-    std::optional<std::size_t> protocol = std::nullopt; // which of several, in a one_of
-    TypeRef error = nullptr; // whose case it is, where `type` is the open set of errors
+    /// Index of the case's protocol in a `one_of`.
+    std::optional<std::size_t> protocol = std::nullopt;
+    TypeRef error = nullptr; // the type that declares the case, if `type` is the open `Error`
     NodeList<Pattern*> elements;
 };
 struct StructPattern : Pattern {
@@ -64,12 +64,13 @@ struct ListPattern : Pattern {
     bool has_rest = false;
     Local* rest = nullptr;
 };
-/// Integers of some bits each, the highest first; `rest` takes the bytes after them.
+/// An integer field of a bit pattern, `width` bits wide.
 struct BitsPart {
     Local* local = nullptr; // null for `_` and for a constant
     std::int64_t width = 0;
     Expr* constant = nullptr; // what the bits must equal, if the name is a constant
 };
+/// Matches bytes against bit fields, most significant first. `rest` binds the remaining bytes.
 struct BitsPattern : Pattern {
     NodeList<BitsPart> parts;
     bool has_rest = false;

@@ -6,15 +6,15 @@
 
 namespace janus::semantics {
 
-/// The place that this one is a part of; null if it is a whole.
+/// Returns the place that this one is a part of, or null if it is a root.
 Expr const* around(Expr const& place);
-/// The root of a place, which an assignment changes, as far as it can be followed: `p` for
-/// `p.items[2].x`.
+/// Returns the root of a place, which an assignment to the place changes: `p` for `p.items[2].x`.
 Expr const& changed_root(Expr const& place);
 
-/// The place is (a part of) what an option holds, and gone when that becomes null.
+/// Returns whether the place is in the content of an option, and so is destroyed when the option
+/// becomes null.
 bool is_inside_option(Expr const& place);
-/// The local that an assignment to this place changes: `p` for `p.items[2].x`; or null.
+/// Returns the local that an assignment to the place changes, or null if the root is not a local.
 Local* changed_local(Expr const& place);
 
 /// Returns the value that this one is a field, an element or the content of, or null. Unlike

@@ -1,7 +1,7 @@
-//! The checked program: every name resolved to an entity, every expression typed, every coercion
-//! explicit, sugar gone (method calls on free functions, pipelines, named and default arguments,
-//! implicit `reply`, option chaining, postfix guards). Lowering reads it and decides nothing about
-//! Janus any more.
+//! The checked program. Every name is resolved to an entity, every expression has a type, and every
+//! coercion is explicit. Syntactic sugar is gone: method syntax for free functions, pipelines,
+//! named and default arguments, the implicit `reply` and postfix guards. Lowering reads the program
+//! and makes no further semantic decisions.
 #pragma once
 
 #include "semantics/program/access.hpp"
@@ -25,18 +25,18 @@ namespace janus::semantics {
 
 struct Module;
 
-/// The common part of all declarations. `cpp_name` is set only for things the runtime provides or
-/// `extern` names ("janus::List", "janus::sleep"); every other C++ name is lowering's decision.
+/// The common part of all declarations. `cpp_name` is set only for entities of the runtime and for
+/// `extern` ones, for example to "janus::List". Lowering chooses all other C++ names.
 struct Entity {
     std::string_view name;
     Span span;                // of the name
     Span declaration;         // of the whole declaration, for comments
-    Module* module = nullptr; // null: the prelude
+    Module* module = nullptr; // null for the prelude
     std::string cpp_name;
-    bool visible = false; // pub, export
+    bool visible = false; // marked `pub` or `export`
 };
 
-/// How the bytes of a state field may be shared; `none` in a grain is durable.
+/// Says whether a state field may be stored and shared. In a grain, `none` means durable.
 enum class MemoryTag : std::uint8_t {
     none,
     local_exclusive,
@@ -45,16 +45,16 @@ enum class MemoryTag : std::uint8_t {
 };
 
 struct Field {
-    std::string_view name; // tuple payload: "0", "1", …
+    std::string_view name; // "0", "1", … in a tuple payload
     Span span;
     TypeRef type = nullptr;
-    Expr* initial = nullptr; // default; null: none (struct) or zero value (state)
+    Expr* initial = nullptr; // the default value, or null; state then starts at its zero value
     bool mutable_ = true;
-    bool boxed = false;     // a payload that leads back to its own type: held in a janus::Box
-    bool transient = false; // not stored, not sent: @transient, Volatile.Ephemeral, Local.Exclusive
-    MemoryTag tag = MemoryTag::none; // of state
-    std::string_view stored_as = {}; // @was, or "#7" of @tag(7); empty: its name
-    std::string_view json_name = {}; // @json; empty: its name
+    bool boxed = false;     // held in a `janus::Box`, because the type is recursive
+    bool transient = false; // not stored or sent: @transient, Volatile.Ephemeral, Local.Exclusive
+    MemoryTag tag = MemoryTag::none; // only for state fields
+    std::string_view stored_as = {}; // from `@was`, or "#7" for `@tag(7)`; if empty, `name`
+    std::string_view json_name = {}; // from `@json`; if empty, `name`
 };
 
 struct TypeParameter {
@@ -66,47 +66,48 @@ struct Struct : Entity {
     std::vector<TypeParameter> generics;
     std::deque<Field> fields;
     std::vector<Function*> methods;
-    bool builtin = false;  // of the prelude: a runtime class with `cpp_name`
-    bool is_value = false; // builtin: copies are independent, unlike those of a handle
-    bool implied = false;  // nobody declared it, nor wrote its type parameters
+    bool builtin = false;  // declared by the prelude for the runtime class `cpp_name`
+    bool is_value = false; // a built-in whose copies are independent, unlike a handle's
+    bool implied = false;  // created from a literal; its type parameters are implicit
 };
 
 struct Case {
     std::string_view name;
     Span span;
     std::vector<Field> fields;
-    bool tuple = false;                 // Num(i64): fields are "0", "1", …
-    std::optional<std::int64_t> number; // payload-free enums: its value
-    int reply_field = -1; // messages: the only Reply, or the one called `reply`; ask fills it in
-    std::string_view stored_as = {}; // as of a Field
-    std::string_view json_name = {}; // @json; empty: its name
+    bool tuple = false;                 // has positional fields, like `Num(i64)`
+    std::optional<std::int64_t> number; // the value of a case of a payload-free enum
+    int reply_field = -1;               // index of the `Reply` field that `ask` fills in, or -1
+    std::string_view stored_as = {};    // see `Field::stored_as`
+    std::string_view json_name = {};    // from `@json`; if empty, `name`
 };
 
 enum class VariantsKind : std::uint8_t { enumeration, flags, union_, message, error };
+/// A type with cases: an `enum`, `flags`, `union`, `message` or `error`.
 struct Variants : Entity {
     VariantsKind kind{};
     std::vector<TypeParameter> generics;
     std::vector<Case> cases;
     std::vector<Function*> methods;
-    bool payload_free = false; // an `enum class`; errors and messages always have the variant shape
-    bool builtin = false;      // AskError …: the runtime declares it (cpp_name)
-    bool recursive = false;    // some payload mentions the type itself: those fields are boxed
+    bool payload_free = false; // becomes an `enum class`; never set for errors and messages
+    bool builtin = false;      // declared by the runtime as `cpp_name`, like `AskError`
+    bool recursive = false;    // a payload contains the type itself, and is boxed
 };
 
 struct Trait : Entity {
     std::vector<TypeParameter> generics;
-    std::vector<Function*> methods;   // with body: default
+    std::vector<Function*> methods;   // those with a body are default methods
     std::vector<TypeRef> supertraits; // of kind dyn
-    TypeRef self = nullptr;           // kind parameter
+    TypeRef self = nullptr;           // the type parameter `Self`
     bool changes_objects = false;     // a call through `&dyn` may change the object
 };
 struct Impl {
-    Trait* trait = nullptr;     // null: inherent
-    TypeRef as_trait = nullptr; // the same with its type arguments, of kind dyn
+    Trait* trait = nullptr;     // null for an inherent impl
+    TypeRef as_trait = nullptr; // `trait` with its type arguments, of kind `dyn`
     TypeRef type = nullptr;
     std::vector<TypeParameter> generics;
-    std::vector<Function*>
-        methods; // for a trait: in the trait's order, defaults included as they are
+    /// For a trait impl, the methods are in the trait's order and include its default methods.
+    std::vector<Function*> methods;
 };
 struct ExternType : Entity {
     bool serializable = false; ///< Has `@serializable`, so it is a value that is stored and sent.
@@ -115,40 +116,41 @@ struct ExternType : Entity {
 enum class FunctionKind : std::uint8_t { free, method, actor_method, extern_, builtin, closure };
 struct Function : Entity {
     FunctionKind kind = FunctionKind::free;
-    TypeRef owner = nullptr; // method: the type of self
-    Actor* actor = nullptr;  // actor_method: of this one, or
+    TypeRef owner = nullptr; // the type of `self` in a method
+    Actor* actor = nullptr;  // the actor of an `actor_method`, unless it belongs to `supervisor`
     Supervisor* supervisor = nullptr;
     std::vector<TypeParameter> generics;
-    std::vector<Local*> parameters;             // a method's first one is self
-    Local* context = nullptr;                   // the last parameter, which callers do not write
-    std::vector<std::string_view> capabilities; // what that must have
+    std::vector<Local*> parameters; // a method's first one is self
+    Local* context = nullptr;       // the context parameter, which is last and passed implicitly
+    std::vector<std::string_view> capabilities; // the capabilities that `context` must have
     TypeRef result = nullptr;
     bool async = false;
-    bool inherited = false;    // actor_method: the default method of a trait
+    bool inherited = false;    // an `actor_method` made from a default method of a trait
     bool suspends = false;     // final after the suspension analysis
-    bool c_abi = false;        // extern without = "…"
+    bool c_abi = false;        // an `extern` without `= "…"`
     bool blocking = false;     // @blocking
-    bool simulable = true;     // not an extern without @simulable
-    bool is_static = false;    // method without self: Type.method(…)
-    bool mutates_self = false; // a method that needs a `var` place
-    bool derived = false;      // of a built-in trait: an impl that lacks it has that of the fields
-    Trait const* implements = nullptr; // a method of an impl of this trait
-    bool error_matters = true;         // W0008 says that nobody looks at it
-    bool property = false;             // builtin: may be read without parentheses
-    bool yields = false;               // builtin: a program's function of this name wins over it
-    bool only_computes = false;        // builtin, free: a call is useless without its result
-    bool uses_variables = false;       // of modules, or calls what does
-    bool named = false;                // something calls it, or passes it on
-    bool task_body = false;            // a `spawn do`: an error that escapes is the task's failure
-    Function const* variant_of = nullptr; // the same one for functions that wait
-    bool counts_calls = false; // suspends and calls what does, so each call may end the turn
+    bool simulable = true;     // false for an `extern` without `@simulable`
+    bool is_static = false;    // a method without `self`, called as `Type.method(…)`
+    bool mutates_self = false; // a method that changes its receiver
+    bool derived = false; // an impl of a built-in trait may omit it; it is derived from the fields
+    Trait const* implements = nullptr; // the trait, if this is a method of a trait impl
+    bool error_matters = true;         // ignoring its error causes W0008
+    bool property = false;             // a built-in that may be called without parentheses
+    bool yields = false;               // a built-in that a function of the program may shadow
+    bool only_computes = false;        // a free built-in function without side effects
+    bool uses_variables = false;       // uses module-level variables, directly or through calls
+    bool named = false;                // is called or used as a value somewhere
+    bool task_body = false;            // the body of a `spawn do`; an escaping error fails the task
+    /// The original, if this is its variant for suspending callbacks.
+    Function const* variant_of = nullptr;
+    bool counts_calls = false; // calls suspending functions, so each call may end the turn
     /// For a trait's method that an impl may implement by changing `self`: a copy of the method
     /// with `mutates_self` set. Calls through a bound name the copy; calls through `&dyn` do not.
     Function* changing_form = nullptr;
     std::optional<std::int64_t> reductions; // @reductions
-    Expr* body = nullptr;                   // null: extern, builtin
+    Expr* body = nullptr;                   // null for extern and built-in functions
     std::vector<Expr*> defaults;            // one per parameter, null where there is none
-    Accesses accesses;                      // those of a call that the caller can notice
+    Accesses accesses;                      // the accesses of a call that the caller can observe
 };
 
 inline bool is_flags(TypeRef type)
@@ -170,19 +172,20 @@ inline bool is_iterator(TypeRef type)
            type->structure->name == "Iter";
 }
 
-/// Whether a trait declares the function, so that the type of `Self` chooses the body that runs.
+/// Returns whether a trait declares the function, so that `Self` selects the body that runs.
 inline bool is_trait_method(Function const& function)
 {
     return function.owner && function.owner->kind == TypeKind::parameter;
 }
 
-/// The parameter is `&mut`.
+/// Returns whether the function takes this parameter by `&mut`.
 inline bool borrows(Function const& function, std::size_t parameter)
 {
     return parameter < function.parameters.size() && function.parameters[parameter]->reference;
 }
 
-/// `option.unwrap()`, also of a local that was tested against `null`: a place if the option is one.
+/// Returns whether the function is `unwrap`, which the checker also inserts after a test against
+/// `null`. Its result is a place if the option is a place.
 inline bool is_unwrap(Function const& function)
 {
     return function.kind == FunctionKind::builtin && function.name == "unwrap" &&
@@ -194,7 +197,7 @@ struct Global : Entity {
     TypeRef type = nullptr;
     Expr* initial = nullptr;
     bool mutable_ = false;
-    bool deferred = false; // of a script: made where a `Let` of it names this global
+    bool deferred = false; // a script's variable, initialised by the `Let` that names it
 };
 
 struct Hook {
@@ -207,7 +210,7 @@ struct Hook {
     std::optional<std::int64_t> reductions; // @reductions
 };
 
-/// One `|` of a receive. `pattern` is a case pattern of the protocol, a binding or a wildcard.
+/// One arm of a `receive`. `pattern` is a case of the protocol, a binding or a wildcard.
 struct Arm {
     Span span; // the whole arm
     Span head; // pattern and guard, as written
@@ -217,14 +220,14 @@ struct Arm {
     Local* acknowledgement = nullptr; // the implicit `reply`, if the body names it
     bool names_message = false;       // the body or guard uses the actor's `message_local`
     bool suspends = false;
-    bool reentrant = false;                 // @reentrant
-    bool keeps_state = false;               // of a grain: nothing that is stored changes
+    bool reentrant = false;   // @reentrant
+    bool keeps_state = false; // the arm certainly leaves a grain's stored state unchanged
     std::optional<std::int64_t> reductions; // @reductions
     std::vector<TypeRef> resumes;           // @resume: errors that do not end the actor
-    std::vector<Case const*> cases;         // those it can match, in protocol order
+    std::vector<Case const*> cases;         // the cases that the arm can match, in protocol order
 };
 
-/// `migrate from 3 to 4`: what an older row's state becomes.
+/// A schema migration such as `migrate from 3 to 4`, which upgrades the stored state of a grain.
 struct Migration {
     std::int64_t from = 0;
     std::int64_t to = 0;
@@ -251,36 +254,36 @@ struct ActorOptions {
     Persist persist = Persist::turn;
     std::optional<std::int64_t> persist_interval_ms;
     bool refuses_unknown = false;       // @evolve(.refuse)
-    MemoryTag memory = MemoryTag::none; // @memory: of the fields without one
+    MemoryTag memory = MemoryTag::none; // from `@memory`; the default for fields without a tag
     MailboxOptions mailbox;
-    std::optional<std::int64_t> reductions; // @reductions: back-edges of one turn
-    std::vector<std::string_view> pledges;  // @pledge: "net_connect"
+    std::optional<std::int64_t> reductions; // from `@reductions`; loop iterations per turn
+    /// From `@pledge`; forbidden abilities such as "net_connect".
+    std::vector<std::string_view> pledges;
 };
 
 struct Actor : Entity {
     bool grain = false;
     std::vector<TypeParameter> generics;
-    std::vector<TypeRef> protocols; // empty: __msg dialect (i64), or no receive at all
-    TypeRef message = nullptr;      // variants, one_of, or i64; null: no receive and no protocol
-    std::vector<Local*> parameters; // constructor parameters: immutable state
+    std::vector<TypeRef> protocols; // empty if the actor receives plain `i64`s or nothing
+    TypeRef message = nullptr;      // a protocol, a `one_of` or `i64`; null if it receives nothing
+    std::vector<Local*> parameters; // the constructor parameters, which are immutable
     std::deque<Field> state;
-    std::vector<Local*>
-        state_locals; // the Local a name of the state resolves to, same order as `state`
+    std::vector<Local*> state_locals; // the local for each field of `state`, in the same order
     std::vector<Function*> functions;
     std::vector<Hook> hooks;
     std::vector<Migration> migrations;
     std::vector<Arm> arms;
-    Local* message_local = nullptr; // header binding / `receive name` / __msg
-    Expr* message_body = nullptr;   // second form of receive
-    TypeRef stop_code = nullptr;    // what that returns: anything but 0 stops the actor
+    Local* message_local = nullptr; // the message: a header parameter, `receive name` or `__msg`
+    Expr* message_body = nullptr;   // the body of a `receive` without arms
+    TypeRef stop_code = nullptr;    // result type of `message_body`; nonzero stops the actor
     Expr* after_timeout = nullptr;  // milliseconds
     Expr* after_body = nullptr;
     bool message_suspends = false;
     bool after_suspends = false;
     ActorOptions options;
-    bool shares_variables = false; // uses those of modules: it takes turns with all who do
-    bool storage = false;          // with Storage
-    TypeRef cache_key = nullptr;   // with Caching[K, V]; null: not used
+    bool shares_variables = false; // uses module-level variables, so it runs on their strand
+    bool storage = false;          // declared `with Storage`
+    TypeRef cache_key = nullptr;   // the `K` of `with Caching[K, V]`, or null
     TypeRef cache_value = nullptr;
 
     [[nodiscard]] bool has_hook(ast::HookKind wanted) const
@@ -294,24 +297,25 @@ enum class RestartPolicy : std::uint8_t { permanent, transient, temporary };
 enum class AutoShutdown : std::uint8_t { never, any_significant, all_significant };
 struct ChildSpec {
     Span span;
-    Actor* actor = nullptr;              // or
+    Actor* actor = nullptr;              // null unless the child is an actor
     std::vector<TypeRef> type_arguments; // of a generic actor
-    Supervisor* supervisor = nullptr;    // or neither: an os_process
+    Supervisor* supervisor = nullptr; // if this and `actor` are null, the child is an `os_process`
     std::string id;
-    // Read the supervisor's parameters; in parameter order. An os_process: program and arguments.
+    /// The child's arguments in parameter order, which may read the supervisor's parameters. For an
+    /// `os_process`, they are the program and its arguments.
     std::vector<Expr*> arguments;
     RestartPolicy restart = RestartPolicy::permanent;
     bool significant = false;
     bool pool = false;
     bool restart_on_pledge = false;
     enum class Shutdown : std::uint8_t { milliseconds, brutal_kill, infinity } shutdown{};
-    Expr* shutdown_ms = nullptr; // null: the default
+    Expr* shutdown_ms = nullptr; // null for the default
     Expr* start_timeout_ms = nullptr;
 };
 struct Supervisor : Entity {
     std::vector<Local*> parameters;
     Strategy strategy = Strategy::one_for_one;
-    Expr* max_restarts = nullptr; // null: the default
+    Expr* max_restarts = nullptr; // null for the default
     Expr* max_seconds = nullptr;
     bool no_backoff = false;
     std::vector<Expr*> backoff; // {base_ms, cap_ms} and, if written, jitter and reset_after
@@ -319,7 +323,7 @@ struct Supervisor : Entity {
     Expr* backoff_reset_ms = nullptr;
     AutoShutdown auto_shutdown = AutoShutdown::never;
     std::vector<ChildSpec> children;
-    std::vector<Function*> functions; // what its options and arguments may call
+    std::vector<Function*> functions; // functions that its options and arguments may call
 };
 
 struct Test {
@@ -328,7 +332,7 @@ struct Test {
     Function* function = nullptr;
 };
 
-/// The declarations of a module in source order: lowering keeps that order where C++ allows it.
+/// One declaration of a module. Lowering keeps their source order where C++ allows it.
 struct Declaration {
     enum class Kind : std::uint8_t {
         structure,
@@ -354,21 +358,21 @@ struct Declaration {
 };
 
 struct Module {
-    std::string path; // "chat/room": what import names, without extension
+    std::string path; // as an import names it, for example "chat/room"
     std::uint32_t file = 0;
-    ast::Module const* syntax = nullptr; // comments
-    std::vector<Module*>
-        imports; // imported modules and the siblings it uses: what the header includes
-    std::vector<Module const*> impl_modules; // whose impls its instantiations of generic code call
+    ast::Module const* syntax = nullptr; // kept for its comments
+    /// The imported modules and the siblings. The generated header includes their headers.
+    std::vector<Module*> imports;
+    std::vector<Module const*> impl_modules; // modules with impls that its generic instances call
     std::vector<std::string_view> cpp_includes; // use cpp "…"
     std::vector<Declaration> declarations;
     std::vector<Test> tests;
-    Function* main = nullptr; // entry module only; file-level statements become one
+    Function* main = nullptr; // only in the entry module; may be made from file-level statements
     bool to_emit = false;     // named on the command line (imports are only read)
     bool entry = false;       // the program begins here
 };
 
-/// Whether `other` is `module` itself, or a module that it imports directly or indirectly.
+/// Returns whether `other` is `module` itself, or a module that it imports directly or indirectly.
 inline bool sees(Module const& module, Module const& other)
 {
     std::vector<Module const*> seen{&module};
@@ -379,7 +383,7 @@ inline bool sees(Module const& module, Module const& other)
     return std::ranges::count(seen, &other) != 0;
 }
 
-/// Whether the function is an `extern func` that no header declares, so that janusc must do so.
+/// Returns whether the function is an `extern func` that no header declares, so that janusc must.
 inline bool is_undeclared_c_function(Function const& function)
 {
     return function.kind == FunctionKind::extern_ && function.c_abi &&
@@ -392,7 +396,7 @@ struct Program {
     std::vector<Module*> modules; // imports before their importers
     /// The types that each type parameter of a function or an actor is instantiated with.
     std::unordered_multimap<TypeRef, TypeRef> type_arguments;
-    // owners of the entities; pointers above point in here
+    // These containers own the entities. They are deques, so that pointers to entities stay valid.
     std::deque<Module> module_storage;
     std::deque<Struct> structs;
     std::deque<Variants> variants;

@@ -33,7 +33,7 @@ std::string stored_member(std::string_view name, std::string const& type,
 
 class SchemaWriter {
 public:
-    /// What the type parameters around stand for.
+    /// Maps the type parameters in scope to the schemas of their arguments.
     using Bound = std::map<TypeRef, std::string>;
 
     std::map<std::string, std::string> declared;

@@ -1,7 +1,7 @@
-//! The names and types in the stored state of a grain, as JSON, for `janusc schema` and `janusc
-//! state`. Pure.
+//! Describes the names and types in the stored state of a grain as JSON, for `janusc schema` and
+//! `janusc state`.
 //!
-//!   schema = {name, was: [older name], revision, migrates: [from], key: type, state: type, types}
+//!   schema = {name, was: [former name], revision, migrates: [from], key: type, state: type, types}
 //!   type   = "i64" | "String" | … | a key of `types`
 //!          | ["option" | "list" | "set" | "map", element] | ["array", element, length]
 //!          | ["tuple", type…] | ["struct" | "union", [name, type, stored name if another]…]
@@ -14,7 +14,7 @@
 
 namespace janus::semantics {
 
-/// Empty unless it is a grain that stores something.
+/// Returns the schema, or an empty string unless the actor is a grain that stores something.
 std::string schema_of(Actor const& actor);
 
 } // namespace janus::semantics

@@ -31,7 +31,7 @@ private:
     Reason of_variants(TypeRef type);
     template <class Fields> Reason of_fields(Fields const& fields, std::string const& owner);
 
-    /// A type that contains itself is asked about once.
+    /// Returns false if the entity was visited before, which ends the search in a recursive type.
     bool enter(void const* entity);
 
     bool storable_;
@@ -53,7 +53,7 @@ Reason Check::of(TypeRef type)
         return of_structure(type);
     case TypeKind::variants:
         return of_variants(type);
-    case TypeKind::function: // what it shares with others is seen where it is sent
+    case TypeKind::function: // A closure's captures are checked where it is sent.
         return storable_ ? rejection(type, "is a function") : of_arguments(type);
     case TypeKind::one_of:
         return storable_ ? rejection(type, "is a message of one of several protocols")

@@ -1,6 +1,5 @@
-//! Sendable types: their values may leave an actor. A message is moved or copied deep, so its parts
-//! must be values that keep no way back to the sender; the state of a grain must besides be
-//! storable. Pure; any thread.
+//! Decides which types may be sent in a message or stored by a grain. A message is moved or deeply
+//! copied, so none of its parts may refer back to the sender. These functions are pure.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -14,11 +13,13 @@ namespace janus::semantics {
 /// type has no encoding, and is left out of the text and the JSON of its struct.
 bool is_local_object(TypeRef type);
 
-/// Null if a value of the type may be part of a message; else the reason, for a note:
-/// "field `run` of `Job` is a function". A type parameter is sendable: its arguments are checked.
+/// Returns why a value of the type cannot be part of a message, as the text of a note, or null if
+/// it can. A type parameter counts as sendable, because its arguments are checked for each
+/// instance.
 std::optional<std::string> why_not_sendable(TypeRef type);
 
-/// The same for the state of a grain: sendable, and outlives the process.
+/// Returns why a value of the type cannot be in the state of a grain, or null if it can. It must be
+/// sendable, and keep its meaning after the process has ended.
 std::optional<std::string> why_not_storable(TypeRef type);
 
 /// Returns why a storable type cannot be the key of a grain, or null if it can. A key must always

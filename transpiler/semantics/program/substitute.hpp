@@ -1,5 +1,4 @@
-//! Rebuilding types: the same type with other arguments, and a generic type with its parameters
-//! replaced.
+//! Substitutes type arguments for type parameters.
 #pragma once
 
 #include "semantics/program/type.hpp"
@@ -10,13 +9,15 @@
 
 namespace janus::semantics {
 
-/// From the identity of a type parameter to what stands for it.
+/// Maps the identity of a type parameter, its `Type::number`, to its argument.
 using Substitution = std::unordered_map<std::uint64_t, TypeRef>;
 
+/// Returns the type with `rebuild` applied to each of its direct arguments.
 TypeRef rebuild_arguments(TypeTable& types, TypeRef type,
                           std::function<TypeRef(TypeRef)> const& rebuild);
-/// The arguments of a trait in a type of kind dyn.
+/// Returns the substitution for the type parameters of `trait`, a type of kind `dyn`.
 Substitution trait_arguments(TypeRef trait);
+/// Returns the type with the parameters in `substitution` replaced, at any depth.
 TypeRef substitute(TypeTable& types, TypeRef type, Substitution const& substitution);
 /// Adds to `found` what the type parameters in `pattern` stand for in `type`, which has its shape.
 void bind_parameters(TypeRef pattern, TypeRef type, Substitution& found);

@@ -19,7 +19,7 @@ template <class T> std::size_t address(T const* pointer)
     return reinterpret_cast<std::uintptr_t>(pointer);
 }
 
-/// Parameters are known by their number alone: a list of bounds may repeat.
+/// Returns whether `number` alone identifies the type. Its name and bounds are not unique.
 bool is_numbered(Type const& type)
 {
     return type.kind == TypeKind::parameter;
@@ -71,7 +71,7 @@ std::string_view scalar_name(TypeKind kind)
     }
 }
 
-/// `A, B`
+/// Formats the types with the separator between them.
 std::string joined(std::span<TypeRef const> types, std::string_view separator)
 {
     std::string text;
@@ -91,7 +91,7 @@ std::string with_arguments(std::string_view name, std::span<TypeRef const> argum
     return text;
 }
 
-/// In parentheses where the bare text would read as something else.
+/// Formats the type, in parentheses if it would otherwise be ambiguous inside another type.
 std::string enclosed(TypeRef type, bool function_too)
 {
     bool loose = type->kind == TypeKind::result || type->kind == TypeKind::one_of ||
@@ -314,7 +314,7 @@ TypeRef TypeTable::composite(TypeKind kind, std::vector<TypeRef> arguments, bool
 {
     Type type;
     type.kind = kind;
-    if (kind == TypeKind::one_of) // in whatever order it was written
+    if (kind == TypeKind::one_of) // Sort, so that `A | B` and `B | A` are the same type.
         std::sort(arguments.begin(), arguments.end(),
                   [](TypeRef left, TypeRef right) { return to_string(left) < to_string(right); });
     type.arguments = arguments;

@@ -22,7 +22,7 @@ struct Supervisor;
 struct ExternType;
 
 enum class TypeKind : std::uint8_t {
-    // scalars; the integers stay in this order (see is_integer)
+    // Scalar types. `is_integer` and `is_signed_integer` depend on this order.
     i8,
     i16,
     i32,
@@ -41,14 +41,14 @@ enum class TypeKind : std::uint8_t {
     character,
     void_,
     never,
-    // nominal
-    structure, // user's and the prelude's (String, List[T], HashMap[K, V], Reply[T], ActorRef[M] …)
+    // Nominal types.
+    structure,      // a struct of the program, or of the prelude such as `String` and `List[T]`
     variants,       // enum, union, message, error
-    open_error,     // Error: the open set, also the inferred side of `!T`
+    open_error,     // `Error`, which holds any error; also the error type of `!T`
     unique,         // type A[B] = unique T; arguments are T and B
-    supervisor_ref, // what `spawn Backend(4)` gives: `supervisor` tells its children's types
+    supervisor_ref, // the result of `spawn Backend(4)`; `supervisor` knows the children
     extern_type,
-    // composite; parts are in `arguments`
+    // Composite types, whose parts are in `arguments`.
     option,
     result,
     tuple,
@@ -59,18 +59,20 @@ enum class TypeKind : std::uint8_t {
     reference,
     dyn,
     range,
-    // in generic declarations
+    // A type parameter of a generic declaration.
     parameter,
-    // while a body is being checked
+    // An inference variable, which exists only while a body is being checked.
     variable,
-    // of what could not be checked; agrees with everything and is never reported twice
+    // The type of erroneous code. It unifies with every type, so that it causes no further errors.
     error,
 };
 
+/// A type. Which members are used depends on `kind`; their comments name those kinds.
 struct Type {
     TypeKind kind{};
-    std::span<Type const* const>
-        arguments; // result: {value, error}; function: {parameters…, result}
+    /// The type arguments. A result has its value and its error, and a function has its parameters
+    /// followed by its result.
+    std::span<Type const* const> arguments;
     Struct* structure = nullptr;
     Variants* variants = nullptr;
     Trait* trait = nullptr; // dyn
@@ -80,7 +82,7 @@ struct Type {
     std::uint64_t number = 0;            // array: length; parameter, variable, unique: identity
     bool flag = false;                   // function: suspends; reference: mut; parameter: implicit
     std::span<Type const* const> bounds; // parameter: traits, of kind dyn
-    bool open = false; // a variable or a parameter is part of it; set by the table
+    bool open = false; // contains a variable or a type parameter; set by `TypeTable`
 };
 
 using TypeRef = Type const*;
@@ -92,27 +94,28 @@ inline bool is_numeric(TypeRef type)
 {
     return is_integer(type) || is_float(type);
 }
-/// Whether `type` is a type parameter with the bound `Numeric`, or a bound that builds on it.
+/// Returns whether `type` is a type parameter whose bounds imply `Numeric`.
 bool is_any_number(TypeRef type);
 inline bool may_be_integer(TypeRef type)
 {
     return is_integer(type) || is_any_number(type);
 }
 int integer_bits(TypeRef type);
-/// A function type whose parameter is `&mut`.
+/// Returns whether `function` is a function type that takes this parameter by `&mut`.
 inline bool borrows(TypeRef function, std::size_t parameter)
 {
     return function->kind == TypeKind::function && parameter + 1 < function->arguments.size() &&
            function->arguments[parameter]->kind == TypeKind::reference;
 }
-/// The types of the parts that a value of this type holds; a name may have further arguments.
+/// Returns the type arguments that a value holds. For a `unique` type, that is only the wrapped
+/// type.
 std::span<TypeRef const> held_types(TypeRef type);
-/// The type as the user writes it: `?i64`, `HashMap[String, Bytes]`, `void ! AskError`.
+/// Formats the type as the user writes it: `?i64`, `HashMap[String, Bytes]`, `void ! AskError`.
 std::string to_string(TypeRef type);
-/// Of a type of kind dyn: `Container[i64]`.
+/// Formats a type of kind `dyn` without the `&dyn`, for example as `Container[i64]`.
 std::string trait_name(TypeRef trait);
 
-/// Makes and interns types. One per compile; every type lives as long as its table.
+/// Creates and interns the types of one compilation. Every type lives as long as its table.
 class TypeTable {
 public:
     TypeTable();
@@ -121,14 +124,14 @@ public:
     TypeRef variants(Variants* variants, std::vector<TypeRef> arguments = {});
     TypeRef composite(TypeKind kind, std::vector<TypeRef> arguments, bool flag = false);
     TypeRef array(TypeRef element, std::uint64_t length);
-    /// Also what a bound or an `impl` says of a trait.
+    /// Returns the type of a trait object. Bounds and impls use it too, for a trait with arguments.
     TypeRef dyn(Trait* trait, std::vector<TypeRef> arguments = {});
     TypeRef supervisor_ref(Supervisor* supervisor);
     TypeRef extern_type(ExternType* type);
-    /// `implicit`: of a parameter that was written without a type.
+    /// Returns a type parameter. It is `implicit` if it stands for the missing type of a parameter.
     TypeRef parameter(std::string_view name, std::uint64_t identity, std::vector<TypeRef> bounds,
                       bool implicit = false);
-    /// `arguments`: the type inside, and then those that are written behind the name.
+    /// Returns a `unique` type. `arguments` holds the wrapped type, followed by the type arguments.
     TypeRef unique(std::string_view name, std::uint64_t identity, std::vector<TypeRef> arguments);
     TypeRef variable(std::uint64_t identity);
 

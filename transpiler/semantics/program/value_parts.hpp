@@ -30,11 +30,11 @@ using PartVerdict = std::variant<AcceptPart, InspectPart, RejectPart>;
 std::optional<std::string> find_rejected_part(TypeTable& types, TypeRef type,
                                               std::function<PartVerdict(ValuePart)> const& rule);
 
-/// Whether `type` is a struct of the prelude with one of these names.
+/// Returns whether `type` is a struct of the prelude with one of these names.
 bool is_library_type(TypeRef type, std::initializer_list<std::string_view> names);
 
-/// Whether a value of `type` stands for a resource of the running process, such as a task or a
-/// file, and not for data.
+/// Returns whether a value of `type` refers to a resource of the running process, such as a task or
+/// a file.
 bool is_handle(TypeRef type);
 
 } // namespace janus::semantics

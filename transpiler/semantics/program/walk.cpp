@@ -32,7 +32,7 @@ void match_children(Match& node, Visitor& visitor)
     }
 }
 
-/// Most expressions of a program, and every pass comes past each of them.
+/// Returns whether the kind has no children. Most expressions are leaves, so this is tested first.
 bool is_leaf(ExprKind kind)
 {
     switch (kind) {
@@ -53,7 +53,7 @@ bool is_leaf(ExprKind kind)
     }
 }
 
-/// The kinds that only hold other expressions.
+/// Visits the operands of a call, an access or an operator. Returns false for other kinds.
 bool operator_children(Expr& node, Visitor& visitor)
 {
     switch (node.kind) {
@@ -105,7 +105,7 @@ bool operator_children(Expr& node, Visitor& visitor)
     }
 }
 
-/// The kinds that build a value out of parts.
+/// Visits the parts of an expression that builds a value. Returns false for other kinds.
 bool construction_children(Expr& node, Visitor& visitor)
 {
     switch (node.kind) {

@@ -1,7 +1,7 @@
-//! The one place that knows the children of every node of a checked program. A pass derives from
-//! Visitor and overrides what it cares about; each default goes on to the children, in the order
-//! they are evaluated. Children come as slots: a pass may replace a node or change its `type`.
-//! Never null, no errors; not thread-safe for one program.
+//! Traverses a checked program. A pass derives from `Visitor` and overrides the nodes that it
+//! needs; each default visits the children in evaluation order. A child is passed as a slot, a
+//! reference to its pointer, so that the pass can replace it. A visited slot is never null. Not
+//! thread-safe for one program.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -18,23 +18,23 @@ public:
     virtual void visit(Expr*& slot);
     virtual void visit(Stmt*& slot);
     virtual void visit(Pattern*& slot);
-    /// A local begins here: let, pattern binding, catch binding, closure parameter.
+    /// Called where a local is declared by a `let`, a pattern, a `catch` or a parameter list.
     virtual void bind(Local& local);
-    /// A closure: its parameters, defaults and body.
+    /// Visits the parameters, the default values and the body of a function or closure.
     virtual void visit_function(Function& function);
 };
 
-/// The direct children only; the visitor decides whether to go deeper.
+/// Visits the direct children of the node. The visitor decides whether to descend further.
 void for_each_child(Expr& node, Visitor& visitor);
 void for_each_child(Stmt& node, Visitor& visitor);
 void for_each_child(Pattern& node, Visitor& visitor);
 
-/// Every expression and pattern that hangs on an entity of the program, each once: bodies of
-/// functions (closures are reached through their expressions), defaults, initialisers, hooks, arms,
-/// supervisor options and arguments.
+/// Visits each top-level expression and pattern of the program once: function bodies, defaults,
+/// initialisers, hooks, arms, and the options and arguments of supervisors. Closures are reached
+/// through the expressions that create them.
 void for_each_root(Program& program, Visitor& visitor);
 
-/// The same for one actor or one supervisor.
+/// Visits the top-level expressions and patterns of one actor or one supervisor.
 void for_each_root(Actor& actor, Visitor& visitor);
 void for_each_root(Supervisor& supervisor, Visitor& visitor);
 
