@@ -1,6 +1,7 @@
 #include "observe/metric_family.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/format.h>
 
@@ -81,8 +82,12 @@ std::string MetricFamily::histogram_samples() const
     std::uint64_t count = 0;
     for (std::size_t bucket = 0; bucket < bucket_counts_.size(); ++bucket) {
         // Prometheus 3 stores the bound 1 as `1.0`. Writing it so gives every version that label.
-        std::string const bound =
-            bucket < bucket_seconds.size() ? fmt::format("{:#}", bucket_seconds[bucket]) : "+Inf";
+        // The format `{:#}` cannot do that, because fmt 12 writes `1.` for it.
+        std::string bound = "+Inf";
+        if (bucket < bucket_seconds.size()) {
+            double const seconds = bucket_seconds[bucket];
+            bound = fmt::format("{}{}", seconds, seconds == std::floor(seconds) ? ".0" : "");
+        }
         count += bucket_counts_[bucket];
         samples += fmt::format("{}_bucket{{le=\"{}\"}} {}\n", name_, bound, count);
     }
