@@ -60,6 +60,8 @@ prepare_newest() {
     export PATH="$tools/libraries/bin:$tools/programs/bin:$PATH"
     # The tests that configure projects of their own must find the same libraries.
     export CMAKE_PREFIX_PATH="$tools/libraries:$tools/headers"
+    # The OpenSSL and SQLite packages of conda-forge lack what `janusc build --static` needs.
+    export JANUS_TEST_NO_STATIC_LIBRARIES=1
     configure_newest newest -DCMAKE_CXX_COMPILER="$tools/libraries/bin/g++" \
         -DCMAKE_CXX_FLAGS_RELEASE='-O2 -DNDEBUG' -DJANUS_PRECOMPILE=ON -DJANUS_GCC="$system_gcc" \
         -DJANUS_QUICK_COMPILER="$tools/libraries/bin/clang++" \

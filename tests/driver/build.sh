@@ -53,6 +53,10 @@ if readelf -d tally | grep -q 'san\.so' || grep -qa __asan_init tally; then
     expect_code 2 'sanitizers' 'release build'
     finish
 fi
+if [[ -n ${JANUS_TEST_NO_STATIC_LIBRARIES:-} ]]; then
+    expect_code 2 'libssl.a' 'install it'
+    finish
+fi
 expect_code 0
 ! readelf -d empty/tally | grep NEEDED || fail "a static executable needs this library"
 alone=(empty/tally)
