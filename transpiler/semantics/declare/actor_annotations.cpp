@@ -195,7 +195,8 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
     } else if (name == "persist") {
         persist(annotation);
     } else if (name == "revision") {
-        if (auto const number = positive_number(environment_, first, annotation.span))
+        if (auto const number =
+                positive_number(environment_, first, annotation.span, max_annotation_count))
             actor_.options.revision = static_cast<std::uint32_t>(*number);
     } else if (name == "evolve") {
         if (auto const at = choose(first, annotation.span, {"keep", "refuse"}))
