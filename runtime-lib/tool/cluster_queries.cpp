@@ -52,11 +52,11 @@ std::string time_text(std::int64_t milliseconds)
 }
 
 // Those whose last attempt has failed, and who should be about to make another.
-std::set<std::string> kept_out(detail::Roster const& roster)
+std::set<std::string> kept_out(detail::MembershipView const& membership)
 {
     std::int64_t const lately = detail::RealClock().wall_nanoseconds() / 1'000'000 - 30'000;
     std::set<std::string> names;
-    for (detail::Member const& member : roster.members) {
+    for (detail::Member const& member : membership.members) {
         if (member.has_failed_to_join() && member.ended_at > lately) {
             names.insert(member.name.to_std());
         } else if (member.status != detail::Member::joining) {
@@ -69,7 +69,7 @@ std::set<std::string> kept_out(detail::Roster const& roster)
 std::vector<std::string> problems_of(ClusterView const& view)
 {
     std::vector<std::string> found;
-    for (std::string const& name : kept_out(view.roster)) {
+    for (std::string const& name : kept_out(view.membership)) {
         found.push_back("node '" + name + "' could not join. Check its --tls and --advertise");
     }
     for (detail::Member const& member : view.living) {
@@ -80,7 +80,7 @@ std::vector<std::string> problems_of(ClusterView const& view)
             continue;
         }
         for (detail::NodeId const id : view.report(member.id).unreachable) {
-            if (detail::Member const* const other = view.roster.find(id);
+            if (detail::Member const* const other = view.membership.find(id);
                 other && other->is_live()) {
                 found.push_back(
                     node + "has no promise from '" + other->name.to_std() + "' at " +
@@ -107,11 +107,12 @@ int show_status(Command const& command)
     for (detail::Member const& member : view.living) {
         grains += view.report(member.id).load();
     }
-    return print_rows(command, {json::object{{"cluster", view.roster.settings.name.to_std()},
-                                             {"nodes", view.roster.count(detail::Member::active)},
-                                             {"grains", grains},
-                                             {"frozen", view.roster.settings.is_frozen},
-                                             {"problems", problems_of(view).size()}}});
+    return print_rows(command,
+                      {json::object{{"cluster", view.membership.settings.name.to_std()},
+                                    {"nodes", view.membership.count(detail::Member::active)},
+                                    {"grains", grains},
+                                    {"frozen", view.membership.settings.is_rebalancing_paused},
+                                    {"problems", problems_of(view).size()}}});
 }
 
 int show_nodes(Command const& command)
@@ -153,11 +154,11 @@ int show_host(Command const& command)
     StoreRow const row =
         command.store.read(key_of(command.store.schema_of(command.words[0]), command.words));
     json::value node;
-    if (view.roster.is_live(row.owner)) {
-        node = view.roster.find(row.owner)->name.to_std();
+    if (view.membership.is_live(row.owner)) {
+        node = view.membership.find(row.owner)->name.to_std();
     }
     std::string const nowhere =
-        row.owner != 0 && view.roster.find(row.owner) == nullptr
+        row.owner != 0 && view.membership.find(row.owner) == nullptr
             ? "on no node; its next message chooses one, unless a process without --cluster has it"
             : "nowhere; its next message chooses a node";
     std::cout << (command.as_json  ? text_of(json::object{{"node", node}})
@@ -170,7 +171,7 @@ int show_host(Command const& command)
 int show_events(Command const& command)
 {
     std::multimap<std::int64_t, std::pair<String, std::string>> events;
-    for (detail::Member const& member : ClusterView(command.store).roster.members) {
+    for (detail::Member const& member : ClusterView(command.store).membership.members) {
         events.insert({member.joined_at, {member.name, "joined"}});
         if (!member.is_live()) {
             events.insert({member.ended_at,

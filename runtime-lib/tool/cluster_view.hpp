@@ -5,21 +5,22 @@
 #include <set>
 
 #include "commands.hpp"
-#include "membership/roster.hpp"
+#include "membership/membership_view.hpp"
 
 namespace janus::tool {
 
 struct ClusterView {
     explicit ClusterView(OpenStore& store) : table(store.exchange({}))
     {
-        auto found = detail::Roster::read(table.document);
+        auto found = detail::MembershipView::read(table.document);
         if (!found || found->view == 0) {
             throw Problem(
                 found ? "no cluster has used this store; start a program with --cluster NAME"
                       : "the table of members is damaged, or of a newer Janus");
         }
-        roster = *std::move(found);
-        std::ranges::copy_if(roster.members, std::back_inserter(living), &detail::Member::is_live);
+        membership = *std::move(found);
+        std::ranges::copy_if(membership.members, std::back_inserter(living),
+                             &detail::Member::is_live);
     }
 
     detail::Heartbeat heartbeat(detail::NodeId node) const
@@ -37,10 +38,10 @@ struct ClusterView {
     }
     detail::Member const& named(std::string const& name) const
     {
-        if (roster.named(name) == nullptr) {
+        if (membership.named(name) == nullptr) {
             throw Problem("there is no node '" + name + "'; `janusc cluster nodes` lists them");
         }
-        return *roster.named(name);
+        return *membership.named(name);
     }
     void check_type(std::string const& type) const
     {
@@ -60,7 +61,7 @@ struct ClusterView {
     }
 
     detail::TableResult table;
-    detail::Roster roster;
+    detail::MembershipView membership;
     std::vector<detail::Member> living;
 };
 

@@ -28,11 +28,11 @@ int show_grains(Command const& command);
 int show_host(Command const& command);
 int show_events(Command const& command);
 int diagnose(Command const& command);
-int move_grain(Command const& command);
+int migrate_grain(Command const& command);
 int drain_node(Command const& command);
 int evict_node(Command const& command);
-int freeze(Command const& command);
-int unfreeze(Command const& command);
+int pause_rebalancing(Command const& command);
+int resume_rebalancing(Command const& command);
 
 // `janusc cert`. An authority that is in the folder already signs the new certificate.
 int make_certificates(std::string const& cluster, std::string const& folder);

@@ -25,7 +25,7 @@ address=$(sed -n 's/.* is up at //p' a.log)
 refused "cannot listen on '$address'" shop --listen "$address"
 has_said said "for --listen" || give_up "the option is not named"
 refused "it has a node 'a'" shop --node a
-refused "--store-patience 120000ms" shop --store-patience 1m
+refused "--store-grace-period 120000ms" shop --store-grace-period 1m
 refused "is used by the cluster 'shop'" shop --cluster other --tls other
 refused "still beats" janusc cluster evict a
 refused "there is no node 'b'" janusc cluster drain b

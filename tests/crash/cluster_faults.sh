@@ -19,7 +19,7 @@ start_writer() { # NODE
     fi
     start_of[$1]=$((++starts))
     join_node "$1" "$program" --cluster crash --store "$store" "${addresses[@]}" \
-        --store-patience 20s write "$name" $starts >>history
+        --store-grace-period 20s write "$name" $starts >>history
 }
 
 has_written() { # NODE SINCE-BYTE

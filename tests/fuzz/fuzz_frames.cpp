@@ -16,11 +16,11 @@ std::string conversation(ActorName const& actor)
     std::string message;
     append_message(message, *janus::encode(MessageHead{actor, "wire_sample.PortMsg", 1, {there}}),
                    "\x0A");
-    return to_frame(ProbeFrame{1, janus::Bytes(Roster{1, {}, {Member{}}}.document())}) + message +
-           to_frame(MailboxFrame{actor, true}) +
-           to_frame(NoteFrame{actor, {GrainNote::subscribe, 1}}) +
-           to_frame(NoteFrame{actor, {GrainNote::offer, 1}}) +
-           to_frame(SignalFrame{1, actor, there, 1, {}}) + to_frame(AnswerFrame{}) +
+    return to_frame(ProbeFrame{1, janus::Bytes(MembershipView{1, {}, {Member{}}}.document())}) +
+           message + to_frame(MailboxFrame{actor, true}) +
+           to_frame(ControlFrame{actor, {GrainNote::subscribe, 1}}) +
+           to_frame(ControlFrame{actor, {GrainNote::offer, 1}}) +
+           to_frame(SignalFrame{1, actor, there, 1, {}}) + to_frame(ReplyFrame{}) +
            to_frame(CancelFrame{}) + to_frame(TypesFrame{}) + framed(FrameKind::piece, message) +
            to_frame(Received{});
 }

@@ -33,7 +33,7 @@ struct ClusterOptions {
     List<String> offers;
     Duration drain = seconds(25);
     Duration drain_delay;
-    Duration store_patience = seconds(120);
+    Duration store_grace_period = seconds(120);
 };
 
 struct Options {

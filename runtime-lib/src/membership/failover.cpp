@@ -5,7 +5,7 @@
 
 namespace janus::detail {
 
-// After each beat, before `roster_` has learnt from it.
+// After each beat, before `membership_` has learnt from it.
 void Membership::follow_timeline(std::uint64_t timeline)
 {
     if (timeline == 0) {
@@ -15,7 +15,7 @@ void Membership::follow_timeline(std::uint64_t timeline)
         store_.stay_on(recovered_ = timeline);
     } else if (timeline != timeline_ && stored_.find(self_) != nullptr && !stored_.is_live(self_)) {
         store_.forget(); // the others have gone on without it
-    } else if (timeline != timeline_ && !stored_.follows(roster_)) {
+    } else if (timeline != timeline_ && !stored_.follows(membership_)) {
         unlisted_until_ = now() + 5'000;
     }
     timeline_ = timeline;
@@ -47,23 +47,23 @@ void Membership::recovered(std::uint64_t timeline, RecoveringStore::Recovery con
     is_recovering_ = false;
     if (recovery.restored != 0) {
         peers_.runtime().metrics.store_rollbacks.increment();
-        say(LogLevel::warning,
-            "a standby has taken over that lacked the last writes; states written back: " +
-                std::to_string(recovery.restored));
+        log_once(LogLevel::warning,
+                 "a standby has taken over that lacked the last writes; states written back: " +
+                     std::to_string(recovery.restored));
     }
     if (!recovery.is_whole && listed_ != Probes::never) {
         rejoin_after_loss();
     }
     if (!recovery.has_failed) {
         recovered_ = timeline;
-        beat_soon();
+        heartbeat_soon();
     }
 }
 
 // The former server may have had its death, and other nodes its grains.
 bool Membership::may_have_died(std::uint64_t timeline) const
 {
-    return timeline_ != 0 && timeline != timeline_ && roster_.is_active(self_) &&
+    return timeline_ != 0 && timeline != timeline_ && membership_.is_active(self_) &&
            (lapsed_ > contact_ || !lease_.is_held());
 }
 
@@ -71,8 +71,8 @@ bool Membership::may_have_died(std::uint64_t timeline) const
 void Membership::rejoin_after_loss()
 {
     peers_.runtime().metrics.store_rollbacks.increment();
-    say(LogLevel::error,
-        "the store has lost its last writes; this node drops its grains and joins again");
+    log_once(LogLevel::error,
+             "the store has lost its last writes; this node drops its grains and joins again");
     begin_as_new_member();
 }
 

@@ -34,32 +34,33 @@ bool Heartbeats::has_ended(NodeId node) const
     return all_.contains(node) && all_.at(node).last.has_ended;
 }
 
-bool Heartbeats::is_beating(NodeId node) const
+bool Heartbeats::is_heartbeating(NodeId node) const
 {
     return all_.contains(node) && all_.at(node).has_risen;
 }
 
 // It counts its patience from an earlier moment, and 5 % outweigh the clocks. After a power cut the
 // store's own clock says that most of that has passed.
-bool Heartbeats::is_silent(Member const& member, std::int64_t patience) const
+bool Heartbeats::is_silent(Member const& member, std::int64_t grace_period) const
 {
     if (!all_.contains(member.id)) {
         return false;
     }
     Watched const& watched = all_.at(member.id);
     std::int64_t const still = observed_ - watched.still_since;
-    std::int64_t const enough = patience + patience / 20 + 1'000;
+    std::int64_t const enough = grace_period + grace_period / 20 + 1'000;
     return member.status == Member::joining
                ? still > 4'000
                : still > enough || (still > 6'000 && watched.last.age > enough);
 }
 
-std::vector<NodeId> Heartbeats::obsolete(Roster const& roster) const
+std::vector<NodeId> Heartbeats::obsolete(MembershipView const& membership) const
 {
     std::vector<NodeId> found;
     for (auto const& [node, watched] : all_) {
         // One that is not listed may be about to join.
-        if (roster.find(node) != nullptr ? !roster.is_live(node) : watched.last.age > 3'600'000) {
+        if (membership.find(node) != nullptr ? !membership.is_live(node)
+                                             : watched.last.age > 3'600'000) {
             found.push_back(node);
         }
     }

@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "membership/roster.hpp"
+#include "membership/membership_view.hpp"
 #include "store/member_table.hpp"
 
 namespace janus::detail {
@@ -19,11 +19,11 @@ public:
     std::uint64_t timeline_of(NodeId node) const;
     bool has_ended(NodeId node) const;
     // Its counter has just been seen to rise.
-    bool is_beating(NodeId node) const;
+    bool is_heartbeating(NodeId node) const;
     // For so long that it has stopped serving by itself.
-    bool is_silent(Member const& member, std::int64_t patience) const;
+    bool is_silent(Member const& member, std::int64_t grace_period) const;
     // Of nodes that are gone.
-    std::vector<NodeId> obsolete(Roster const& roster) const;
+    std::vector<NodeId> obsolete(MembershipView const& membership) const;
     std::map<NodeId, std::int64_t> loads() const;
 
 private:

@@ -4,7 +4,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::int64_t beat_period = 1'000;
+constexpr std::int64_t heartbeat_period = 1'000;
 
 } // namespace
 
@@ -16,8 +16,8 @@ Membership::Membership(Settings settings, RecoveringStore& store, Peers& peers, 
 
 void Membership::start()
 {
-    peers_.answer_probe = [this](NodeId asker, ProbeFrame const& probe) {
-        return probes_->answer(asker, probe);
+    peers_.reply_to_probe = [this](NodeId prober, ProbeFrame const& probe) {
+        return probes_->answer(prober, probe);
     };
     begin_as_new_member();
     tick();
@@ -38,7 +38,7 @@ void Membership::begin_as_new_member()
     listed_ = Probes::never;
     knows_revived_ = false;
     probes_.reset(new Probes(*this, peers_, clock_, self_));
-    listener_.roster_changed(roster_, self_);
+    listener_.on_membership_changed(membership_, self_);
 }
 
 void Membership::begin_draining()
@@ -55,7 +55,7 @@ void Membership::leave()
 
 void Membership::tick()
 {
-    if (listed_ != Probes::never && !roster_.is_live(self_) && !is_leaving_) {
+    if (listed_ != Probes::never && !membership_.is_live(self_) && !is_leaving_) {
         begin_as_new_member();
     }
     if (knows_revived_ && !is_leaving_) {
@@ -69,59 +69,61 @@ void Membership::tick()
         metrics.store_contact_age.set(
             contact_ == Probes::never ? 0 : static_cast<double>(now() - contact_) / 1e3);
     }
-    bool const is_joining = !roster_.is_active(self_) && now() >= next_attempt_;
+    bool const is_joining = !membership_.is_active(self_) && now() >= next_attempt_;
     peers_.net().after(is_joining ? 20 : 250, [this] { tick(); });
 }
 
-void Membership::learn(Roster roster)
+void Membership::learn(MembershipView membership)
 {
-    if (roster.view <= roster_.view) {
+    if (membership.view <= membership_.view) {
         return;
     }
     // Probes may have told of a death that a failover has taken back.
-    knows_revived_ = knows_revived_ || std::ranges::any_of(roster_.members, [&](Member const& one) {
-                         return !one.is_live() && roster.is_live(one.id);
-                     });
-    roster_ = std::move(roster);
-    if (listed_ == Probes::never && roster_.find(self_) != nullptr) {
+    knows_revived_ =
+        knows_revived_ || std::ranges::any_of(membership_.members, [&](Member const& one) {
+            return !one.is_live() && membership.is_live(one.id);
+        });
+    membership_ = std::move(membership);
+    if (listed_ == Probes::never && membership_.find(self_) != nullptr) {
         listed_ = now();
     }
     probes_->tick();
-    listener_.roster_changed(roster_, self_);
+    listener_.on_membership_changed(membership_, self_);
     reconsider();
 }
 
-bool Membership::may_promise() const
+bool Membership::may_grant_lease() const
 {
-    return !is_leaving_ && roster_.is_live(self_) && (lease_.is_held() || now() - contact_ < 1'500);
+    return !is_leaving_ && membership_.is_live(self_) &&
+           (lease_.is_held() || now() - contact_ < 1'500);
 }
 
 void Membership::reconsider()
 {
     lapsed_ = lease_.is_held() ? lapsed_ : now();
-    if (is_leaving_ || !roster_.is_active(self_)) {
+    if (is_leaving_ || !membership_.is_active(self_)) {
         lease_.revoke();
         return exchange();
     }
-    bool const ignores_promises = peers_.runtime().strikes(Faults::Site::bug_serves_alone);
-    lease_.last_until(std::min(contact_ + settings_.patience,
-                               ignores_promises ? INT64_MAX : probes_->promised_until()));
+    bool const ignores_grants = peers_.runtime().strikes(Faults::Site::bug_serves_alone);
+    lease_.last_until(std::min(contact_ + settings_.grace_period,
+                               ignores_grants ? INT64_MAX : probes_->lease_granted_until()));
 }
 
-void Membership::beat_soon()
+void Membership::heartbeat_soon()
 {
-    next_beat_ = now();
+    next_heartbeat_ = now();
     exchange();
 }
 
 void Membership::exchange()
 {
-    bool const is_due = now() >= next_beat_;
+    bool const is_due = now() >= next_heartbeat_;
     if (is_exchanging_ || (has_failed_ && !is_due)) {
         return;
     }
     TableRequest request{.beats = self_, .version = version_, .timeline = timeline_};
-    bool const is_behind = stored_.view != roster_.view;
+    bool const is_behind = stored_.view != membership_.view;
     if (!is_behind && contact_ != Probes::never && recovered_ == timeline_) {
         propose(request);
     }
@@ -135,9 +137,10 @@ void Membership::exchange()
     request.forgotten = heartbeats_.obsolete(stored_);
     is_exchanging_ = true;
     // Who waits for its turn to join looks more often.
-    next_beat_ = now() + (roster_.is_active(self_) ? beat_period - 50 : beat_period / 5);
+    next_heartbeat_ =
+        now() + (membership_.is_active(self_) ? heartbeat_period - 50 : heartbeat_period / 5);
     table_->exchange(std::move(request),
-                     [this, sent = now(), view = roster_.view](TableResult result) {
+                     [this, sent = now(), view = membership_.view](TableResult result) {
                          peers_.net().after(0, [=, this, result = std::move(result)]() mutable {
                              exchanged(std::move(result), sent, view);
                              is_exchanging_ = false;
@@ -150,22 +153,22 @@ void Membership::exchange()
 // `view` is what this node knew when it asked.
 void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t view)
 {
-    std::optional<Roster> found =
-        result.document == document_ ? stored_ : Roster::read(result.document);
+    std::optional<MembershipView> found =
+        result.document == document_ ? stored_ : MembershipView::read(result.document);
     if (!found) {
         listener_.cannot_join("its table of members is damaged, or was written by a newer Janus\n"
                               "Build the program with the Janus of the other nodes.");
         result.fault = "the table of members cannot be read";
     }
     if (std::exchange(has_failed_, !result.fault.empty()) && !has_failed_) {
-        say(LogLevel::warning, "the store answers again");
+        log_once(LogLevel::warning, "the store answers again");
     }
     if (has_failed_) {
         peers_.runtime().metrics.store_errors.increment("members");
-        return say(LogLevel::error, "no heartbeat: " + result.fault);
+        return log_once(LogLevel::error, "no heartbeat: " + result.fault);
     }
     if (contact_ == Probes::never && !result.warning.empty()) {
-        say(LogLevel::warning, result.warning);
+        log_once(LogLevel::warning, result.warning);
     }
     std::uint64_t const counter = heartbeats_.counter_of(self_);
     // A failover may bring back a member whose heartbeat is then deleted: it is silent all the
@@ -176,10 +179,12 @@ void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t 
             result.heartbeats.push_back({.node = member.id});
         }
     }
-    heartbeats_.observe(std::move(result.heartbeats), now(), sent - contact_ > 3 * beat_period);
+    heartbeats_.observe(std::move(result.heartbeats), now(),
+                        sent - contact_ > 3 * heartbeat_period);
     bool const has_forgotten =
-        result.version < version_ || (result.timeline != timeline_ && !found->follows(roster_)) ||
-        found->view < view || (found->is_active(self_) && heartbeats_.counter_of(self_) <= counter);
+        result.version < version_ ||
+        (result.timeline != timeline_ && !found->follows(membership_)) || found->view < view ||
+        (found->is_active(self_) && heartbeats_.counter_of(self_) <= counter);
     bool const is_in_doubt = found->is_active(self_) && may_have_died(result.timeline);
     version_ = result.version;
     stored_ = *found;
@@ -187,13 +192,14 @@ void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t 
     contact_ = sent;
     follow_timeline(result.timeline);
     if (has_forgotten) {
-        roster_ = stored_;
+        membership_ = stored_;
         return rejoin_after_loss();
     }
     if (is_in_doubt) {
-        say(LogLevel::warning, "a standby has taken over while this node had no lease; it drops "
-                               "its grains and joins again");
-        roster_ = stored_;
+        log_once(LogLevel::warning,
+                 "a standby has taken over while this node had no lease; it drops "
+                 "its grains and joins again");
+        membership_ = stored_;
         return begin_as_new_member();
     }
     if (result.was_replaced) {
@@ -203,9 +209,9 @@ void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t 
     listener_.loads_changed(heartbeats_.loads());
 }
 
-void Membership::say(LogLevel level, std::string line)
+void Membership::log_once(LogLevel level, std::string line)
 {
-    if (std::exchange(said_, line) != line) {
+    if (std::exchange(last_logged_, line) != line) {
         peers_.runtime().log().write(level, "cluster: " + line);
     }
 }

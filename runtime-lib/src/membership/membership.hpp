@@ -14,15 +14,15 @@ namespace janus::detail {
 class Membership final : Probes::Owner {
 public:
     struct Settings {
-        Member self;           // but for id and status
-        bool numbers_its_name; // with the first free number
-        std::int64_t patience; // milliseconds
+        Member self;               // but for id and status
+        bool numbers_its_name;     // with the first free number
+        std::int64_t grace_period; // milliseconds
     };
 
     class Listener {
     public:
         // Also when this node has become another member.
-        virtual void roster_changed(Roster const& roster, NodeId self) = 0;
+        virtual void on_membership_changed(MembershipView const& membership, NodeId self) = 0;
         virtual void loads_changed(std::map<NodeId, std::int64_t> loads) = 0;
         virtual NodeReport report() = 0;
         // A line with the reason, and one with the remedy. It goes on trying.
@@ -43,11 +43,11 @@ public:
     void leave();
 
 private:
-    Roster const& roster() const override { return roster_; }
-    void learn(Roster roster) override;
-    bool may_promise() const override;
+    MembershipView const& membership() const override { return membership_; }
+    void learn(MembershipView membership) override;
+    bool may_grant_lease() const override;
     void reconsider() override;
-    void beat_soon() override;
+    void heartbeat_soon() override;
 
     std::int64_t now() const { return clock_.boot_nanoseconds() / 1'000'000; }
     std::int64_t wall_time() const { return clock_.wall_nanoseconds() / 1'000'000; }
@@ -55,7 +55,7 @@ private:
     void begin_as_new_member();
     void exchange();
     void exchanged(TableResult result, std::int64_t sent, std::uint64_t view);
-    void say(LogLevel level, std::string line);
+    void log_once(LogLevel level, std::string line);
 
     // -- failover.cpp
     void follow_timeline(std::uint64_t timeline);
@@ -65,12 +65,12 @@ private:
 
     // -- proposals.cpp
     void propose(TableRequest& request);
-    void take_own_step(Roster& next);
-    void remove_the_dead(Roster& next, TableRequest& request) const;
-    void vote(Roster& next);
-    void apply_to_join(Roster& next);
-    bool fits_in(Roster const& roster);
-    void finish_joining(Roster& next);
+    void update_own_entry(MembershipView& next);
+    void remove_the_dead(MembershipView& next, TableRequest& request) const;
+    void vote(MembershipView& next);
+    void apply_to_join(MembershipView& next);
+    bool can_join(MembershipView const& membership);
+    void finish_joining(MembershipView& next);
 
     Settings const settings_;
     RecoveringStore& store_;
@@ -82,9 +82,9 @@ private:
     NodeId self_ = 0;
     std::vector<NodeId> former_selves_; // a failover may bring several back
     std::unique_ptr<Probes> probes_;
-    Roster roster_;        // the newest that it has heard of
-    Roster stored_;        // as the table last showed it
-    std::string document_; // the same
+    MembershipView membership_; // the newest that it has heard of
+    MembershipView stored_;     // as the table last showed it
+    std::string document_;      // the same
     std::uint64_t version_ = 0;
     std::uint64_t timeline_ = 0;  // likewise
     std::uint64_t recovered_ = 0; // the timeline that has all writes of this node
@@ -98,12 +98,12 @@ private:
     bool knows_revived_ = false; // a member that this one has given up for good
     bool is_exchanging_ = false;
     bool has_failed_ = false; // the last exchange
-    std::int64_t next_beat_ = Probes::never;
+    std::int64_t next_heartbeat_ = Probes::never;
     std::int64_t contact_ = Probes::never; // when the last beat was sent that succeeded
     std::int64_t lapsed_ = Probes::never;  // when it last was without its lease
     std::int64_t listed_ = Probes::never;  // when it first saw itself in the roster
     std::int64_t next_attempt_ = Probes::never;
-    std::string said_; // last, in the log
+    std::string last_logged_; // last, in the log
 
     std::unique_ptr<MemberTable> const table_; // last: its thread calls back
 };

@@ -7,8 +7,8 @@ namespace janus::detail {
 namespace {
 
 constexpr std::int64_t probe_period = 500;
-constexpr std::int64_t promise_given = 3'000;
-constexpr std::int64_t promise_counted = 2'900; // clocks may run 1 % apart
+constexpr std::int64_t grant_duration = 3'000;
+constexpr std::int64_t usable_grant_duration = 2'900; // clocks may run 1 % apart
 constexpr std::int64_t recently = 1'500;
 constexpr std::int64_t removed_still_counts = 5'000; // `recently`, and then a promise
 constexpr std::int64_t between_refusals = 200;
@@ -22,19 +22,19 @@ std::int64_t of_majority(std::vector<std::int64_t> instants)
 
 } // namespace
 
-void Probes::follow_roster()
+void Probes::sync_contacts()
 {
-    Roster const& roster = owner_.roster();
+    MembershipView const& membership = owner_.membership();
     std::erase_if(removals_, [&](std::int64_t at) { return now() - at >= removed_still_counts; });
     std::erase_if(contacts_, [&](auto const& known) {
-        bool const is_gone = !roster.is_live(known.first);
+        bool const is_gone = !membership.is_live(known.first);
         if (is_gone && known.second->counts) {
             removals_.push_back(now());
         }
         return is_gone;
     });
-    for (Member const& member : roster.members) {
-        if (member.is_live() && member.id != self_ && roster.find(self_) != nullptr) {
+    for (Member const& member : membership.members) {
+        if (member.is_live() && member.id != self_ && membership.find(self_) != nullptr) {
             Shared& contact = contacts_[member.id];
             if (contact == nullptr) {
                 contact = std::make_shared<Contact>();
@@ -48,20 +48,21 @@ void Probes::follow_roster()
 
 void Probes::tick()
 {
-    follow_roster();
+    sync_contacts();
     bool const was_away = now() - std::exchange(ticked_, now()) > 2 * probe_period;
-    bool const has_news = std::exchange(view_, owner_.roster().view) != owner_.roster().view;
-    bool const is_active = owner_.roster().is_active(self_);
+    bool const has_news =
+        std::exchange(view_, owner_.membership().view) != owner_.membership().view;
+    bool const is_active = owner_.membership().is_active(self_);
     for (auto const& [id, contact] : contacts_) {
         if (was_away) { // the silence was ours
             contact->heard = now();
         }
         // TCP tries ever more rarely; a new connection notices at once that the way is free.
-        if (now() - std::max(contact->heard, contact->dialled) > promise_given) {
+        if (now() - std::max(contact->heard, contact->dialled) > grant_duration) {
             contact->stream = nullptr;
         }
-        bool const is_eager =
-            contact->heard >= contact->asked && (!is_active || contact->its_promise < now());
+        bool const is_eager = contact->heard >= contact->asked &&
+                              (!is_active || contact->received_grant_until < now());
         if (contact->stream == nullptr && now() - contact->dialled >= between_refusals) {
             dial(contact);
         } else if (has_news || is_eager || now() - contact->asked >= probe_period - 50) {
@@ -76,7 +77,7 @@ void Probes::dial(Shared const& contact)
         return;
     }
     contact->dialled = now();
-    peers_.net().connect(owner_.roster().find(contact->id)->address.to_std(),
+    peers_.net().connect(owner_.membership().find(contact->id)->address.to_std(),
                          [this, known = std::weak_ptr(contact)](auto stream, bool is_refused) {
                              if (Shared const still = known.lock()) {
                                  dialled(still, std::move(stream), is_refused);
@@ -89,10 +90,10 @@ void Probes::dialled(Shared const& contact, std::unique_ptr<Stream> stream, bool
     contact->is_dialling = false;
     if (stream != nullptr) {
         contact->stream = std::move(stream);
-        contact->has_answered = false;
+        contact->has_replied = false;
         contact->first_refusal = contact->last_refusal = never;
         contact->reader = FrameReader();
-        contact->reader.allow(FrameReader::most_of_probe);
+        contact->reader.allow(FrameReader::max_probe_frame);
         contact->stream->write(to_frame(Hello{.cluster = String(peers_.cluster()),
                                               .node = self_,
                                               .to = contact->id,
@@ -108,21 +109,22 @@ void Probes::dialled(Shared const& contact, std::unique_ptr<Stream> stream, bool
         if (contact->first_refusal == never) {
             contact->first_refusal = now();
         }
-        owner_.beat_soon();
+        owner_.heartbeat_soon();
     }
 }
 
 // For a node that has this view.
 ProbeFrame Probes::frame_for(std::uint64_t view) const
 {
-    Roster const& roster = owner_.roster();
-    return {.view = roster.view, .roster = Bytes(view < roster.view ? roster.document() : "")};
+    MembershipView const& membership = owner_.membership();
+    return {.view = membership.view,
+            .membership = Bytes(view < membership.view ? membership.document() : "")};
 }
 
-void Probes::take_roster(ProbeFrame const& frame)
+void Probes::adopt_newer_view(ProbeFrame const& frame)
 {
-    if (frame.view > owner_.roster().view) {
-        std::optional<Roster> newer = Roster::read(frame.roster.view());
+    if (frame.view > owner_.membership().view) {
+        std::optional<MembershipView> newer = MembershipView::read(frame.membership.view());
         if (newer && newer->find(self_) != nullptr) {
             owner_.learn(*std::move(newer));
         }
@@ -139,21 +141,22 @@ void Probes::ask(Contact& contact)
     }
 }
 
-ProbeFrame Probes::answer(NodeId asker, ProbeFrame const& probe)
+ProbeFrame Probes::answer(NodeId prober, ProbeFrame const& probe)
 {
-    take_roster(probe);
+    adopt_newer_view(probe);
     ProbeFrame answer = frame_for(probe.view);
     answer.sent = probe.sent;
-    auto const known = contacts_.find(asker);
+    auto const known = contacts_.find(prober);
     if (known == contacts_.end() || probe.view != answer.view) {
         return answer;
     }
     Contact& contact = *known->second;
-    answer.promises = owner_.may_promise() && !contact.has_vote && now() - contact.heard < recently;
-    if (answer.promises) {
-        contact.our_promise = now() + promise_given;
+    answer.grants_lease =
+        owner_.may_grant_lease() && !contact.has_vote && now() - contact.heard < recently;
+    if (answer.grants_lease) {
+        contact.given_grant_until = now() + grant_duration;
     }
-    if (!contact.counts && contact.its_promise > now()) {
+    if (!contact.counts && contact.received_grant_until > now()) {
         contact.counts = true;
         owner_.reconsider();
     }
@@ -166,50 +169,51 @@ void Probes::read(Shared const& contact, std::string_view piece)
     contact->reader.add(piece);
     while (std::optional<Frame> const frame = contact->reader.next()) {
         if (Option<ProbeFrame> const answer = frame->as<ProbeFrame>()) {
-            take_answer(*contact, *answer);
+            on_probe_reply(*contact, *answer);
         }
     }
     if (piece.empty() || contact->reader.failed()) {
         contact->stream = nullptr;
-        if (contact->has_answered && contacts_.contains(contact->id)) {
+        if (contact->has_replied && contacts_.contains(contact->id)) {
             contact->has_hung_up = true;
             dial(contact);
-            owner_.beat_soon();
+            owner_.heartbeat_soon();
         }
     }
 }
 
 // It counts from its question on, so who answers too late is silent.
-void Probes::take_answer(Contact& contact, ProbeFrame const& frame)
+void Probes::on_probe_reply(Contact& contact, ProbeFrame const& frame)
 {
-    take_roster(frame);
+    adopt_newer_view(frame);
     std::int64_t const nanoseconds =
         std::clamp<std::int64_t>(frame.sent, 0, clock_.boot_nanoseconds());
     std::int64_t const sent = nanoseconds / 1'000'000;
     peers_.runtime().metrics.probe_duration.observe(
         janus::nanoseconds(clock_.boot_nanoseconds() - nanoseconds));
-    contact.has_answered = true;
+    contact.has_replied = true;
     contact.has_hung_up = false;
     contact.heard = std::max(contact.heard, sent);
     contact.view = frame.view;
-    if (frame.view == owner_.roster().view) {
+    if (frame.view == owner_.membership().view) {
         contact.confirmed_us = frame.confirms ? now() : contact.confirmed_us;
-        contact.its_promise = frame.promises ? sent + promise_counted : contact.its_promise;
+        contact.received_grant_until =
+            frame.grants_lease ? sent + usable_grant_duration : contact.received_grant_until;
     }
     owner_.reconsider();
 }
 
 // With a confirmed newcomer and without: it may be a member already, or never become one.
-std::int64_t Probes::promised_until() const
+std::int64_t Probes::lease_granted_until() const
 {
     std::vector<std::int64_t> active{INT64_MAX};
     std::vector<std::int64_t> all{INT64_MAX};
     for (auto const& [id, contact] : contacts_) {
-        if (owner_.roster().is_active(id)) {
-            active.push_back(contact->its_promise);
+        if (owner_.membership().is_active(id)) {
+            active.push_back(contact->received_grant_until);
         }
         if (contact->counts) {
-            all.push_back(contact->its_promise);
+            all.push_back(contact->received_grant_until);
         }
     }
     return std::min(of_majority(std::move(active)), of_majority(std::move(all)));
@@ -224,14 +228,14 @@ bool Probes::is_confirmed() const
 
 std::size_t Probes::electorate() const
 {
-    return owner_.roster().count(Member::active) + removals_.size();
+    return owner_.membership().count(Member::active) + removals_.size();
 }
 
 List<NodeId> Probes::missing() const
 {
     List<NodeId> found;
     for (auto const& [id, contact] : contacts_) {
-        if (contact->its_promise <= now() && contact->counts) {
+        if (contact->received_grant_until <= now() && contact->counts) {
             found.push(id);
         }
     }
@@ -241,7 +245,8 @@ List<NodeId> Probes::missing() const
 // Refusals alone prove nothing: behind a firewall that rejects, everybody looks dead.
 bool Probes::is_suspect(Contact const& contact) const
 {
-    bool const is_silent = now() - contact.heard > promise_given && now() > contact.our_promise;
+    bool const is_silent =
+        now() - contact.heard > grant_duration && now() > contact.given_grant_until;
     bool const has_ended = contact.last_refusal - contact.first_refusal >= between_refusals &&
                            now() - contact.last_refusal < 2 * probe_period;
     return now() - ticked_ <= 2 * probe_period && (is_silent || has_ended);
@@ -271,7 +276,7 @@ bool Probes::must_retract() const
     });
 }
 
-void Probes::retracted(Roster const& written)
+void Probes::retracted(MembershipView const& written)
 {
     for (auto const& [id, contact] : contacts_) {
         Member const* const member = written.find(id);

@@ -8,7 +8,7 @@
 #include <map>
 #include <memory>
 
-#include "membership/roster.hpp"
+#include "membership/membership_view.hpp"
 #include "peer/peers.hpp"
 
 namespace janus::detail {
@@ -20,15 +20,15 @@ public:
     // The member that they work for.
     class Owner {
     public:
-        virtual Roster const& roster() const = 0;
+        virtual MembershipView const& membership() const = 0;
         // From another node, which is ahead.
-        virtual void learn(Roster roster) = 0;
+        virtual void learn(MembershipView membership) = 0;
         // It knows that it is a member.
-        virtual bool may_promise() const = 0;
+        virtual bool may_grant_lease() const = 0;
         // Promises, confirmations or suspicions have changed.
         virtual void reconsider() = 0;
         // The table may have proof of a death.
-        virtual void beat_soon() = 0;
+        virtual void heartbeat_soon() = 0;
 
     protected:
         ~Owner() = default;
@@ -40,10 +40,10 @@ public:
 
     // Call it at least four times a second, and whenever the roster has changed.
     void tick();
-    ProbeFrame answer(NodeId asker, ProbeFrame const& probe);
+    ProbeFrame answer(NodeId prober, ProbeFrame const& probe);
 
     // Until then more than half of the members will not vote against this one.
-    std::int64_t promised_until() const;
+    std::int64_t lease_granted_until() const;
     // Every active member counts on this newcomer.
     bool is_confirmed() const;
     // Active members, and those whose promises may still run.
@@ -55,7 +55,7 @@ public:
     bool votes_against(NodeId member, bool may_begin);
     // One stands that should not. Only a write that has succeeded takes it back.
     bool must_retract() const;
-    void retracted(Roster const& written);
+    void retracted(MembershipView const& written);
 
 private:
     struct Contact {
@@ -63,9 +63,9 @@ private:
         std::unique_ptr<Stream> stream;
         FrameReader reader;
         bool is_dialling = false;
-        bool has_answered = false; // on this stream
-        bool has_hung_up = false;  // since its last answer
-        bool counts = false;       // for majorities: it is active, or a newcomer that we confirmed
+        bool has_replied = false; // on this stream
+        bool has_hung_up = false; // since its last answer
+        bool counts = false;      // for majorities: it is active, or a newcomer that we confirmed
         bool has_vote = false;
         std::uint64_t view = 0; // that it has shown
         std::int64_t dialled = never;
@@ -73,21 +73,21 @@ private:
         std::int64_t heard = never; // when the last probe was sent that it answered
         std::int64_t first_refusal = never;
         std::int64_t last_refusal = never;
-        std::int64_t its_promise = never; // until when
-        std::int64_t our_promise = never;
+        std::int64_t received_grant_until = never; // until when
+        std::int64_t given_grant_until = never;
         std::int64_t confirmed_us = never;
     };
     using Shared = std::shared_ptr<Contact>;
 
     std::int64_t now() const { return clock_.boot_nanoseconds() / 1'000'000; }
-    void follow_roster();
+    void sync_contacts();
     void dial(Shared const& contact);
     void dialled(Shared const& contact, std::unique_ptr<Stream> stream, bool is_refused);
     void ask(Contact& contact);
     void read(Shared const& contact, std::string_view piece);
-    void take_answer(Contact& contact, ProbeFrame const& frame);
+    void on_probe_reply(Contact& contact, ProbeFrame const& frame);
     ProbeFrame frame_for(std::uint64_t view) const;
-    void take_roster(ProbeFrame const& frame);
+    void adopt_newer_view(ProbeFrame const& frame);
     bool is_suspect(Contact const& contact) const;
     bool is_back(Contact const& contact) const;
 

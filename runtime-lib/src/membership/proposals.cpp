@@ -8,11 +8,11 @@ namespace janus::detail {
 
 void Membership::propose(TableRequest& request)
 {
-    Roster next = stored_;
+    MembershipView next = stored_;
     remove_the_dead(next, request);
     // Anything else was decided for the view that the others have seen.
     if (next.view == stored_.view) {
-        take_own_step(next);
+        update_own_entry(next);
     }
     // A vote of unknown outcome may still land, until the version has changed.
     if (next != stored_ || (next.is_active(self_) && probes_->must_retract())) {
@@ -20,7 +20,7 @@ void Membership::propose(TableRequest& request)
     }
 }
 
-void Membership::take_own_step(Roster& next)
+void Membership::update_own_entry(MembershipView& next)
 {
     Member* const self = next.find(self_);
     if (self == nullptr) {
@@ -38,7 +38,7 @@ void Membership::take_own_step(Roster& next)
 }
 
 // Anybody may say so, even a newcomer.
-void Membership::remove_the_dead(Roster& next, TableRequest& request) const
+void Membership::remove_the_dead(MembershipView& next, TableRequest& request) const
 {
     for (Member const& member : stored_.members) {
         if (!member.is_live() || member.id == self_) {
@@ -49,7 +49,8 @@ void Membership::remove_the_dead(Roster& next, TableRequest& request) const
         if (had_our_socket || std::ranges::count(former_selves_, member.id) != 0 ||
             heartbeats_.has_ended(member.id)) {
             next.remove(member.id, Member::dead, "proof", wall_time());
-        } else if (request.silent == 0 && heartbeats_.is_silent(member, next.settings.patience)) {
+        } else if (request.silent == 0 &&
+                   heartbeats_.is_silent(member, next.settings.grace_period)) {
             request.silent = member.id;
             request.silent_counter = heartbeats_.counter_of(member.id);
             next.remove(member.id, Member::dead, "silence", wall_time());
@@ -57,7 +58,7 @@ void Membership::remove_the_dead(Roster& next, TableRequest& request) const
     }
 }
 
-void Membership::vote(Roster& next)
+void Membership::vote(MembershipView& next)
 {
     // Without the store a vote could not be taken back.
     bool const may_begin = now() - contact_ < 2'000;
@@ -77,9 +78,9 @@ void Membership::vote(Roster& next)
 }
 
 // One newcomer at a time.
-void Membership::apply_to_join(Roster& next)
+void Membership::apply_to_join(MembershipView& next)
 {
-    if (is_leaving_ || listed_ != Probes::never || now() < next_attempt_ || !fits_in(next) ||
+    if (is_leaving_ || listed_ != Probes::never || now() < next_attempt_ || !can_join(next) ||
         next.count(Member::joining) != 0) {
         return;
     }
@@ -93,31 +94,32 @@ void Membership::apply_to_join(Roster& next)
         }
     }
     if (!next.settings.name.is_empty() && next.settings.name.view() != peers_.cluster()) {
-        say(LogLevel::warning,
-            fmt::format("this store was that of the cluster '{}'; now it is '{}'",
-                        next.settings.name.view(), peers_.cluster()));
+        log_once(LogLevel::warning,
+                 fmt::format("this store was that of the cluster '{}'; now it is '{}'",
+                             next.settings.name.view(), peers_.cluster()));
     }
     next.settings.name = String(peers_.cluster());
-    next.settings.patience = settings_.patience;
+    next.settings.grace_period = settings_.grace_period;
     next.members.push_back(std::move(self));
     ++next.view;
 }
 
 // A member that is in the way may be dead; only one that beats is a reason to give up.
-bool Membership::fits_in(Roster const& roster)
+bool Membership::can_join(MembershipView const& membership)
 {
     bool fits = true;
-    for (Member const& member : roster.members) {
+    for (Member const& member : membership.members) {
         std::string why;
         if (!member.is_live()) {
             continue;
-        } else if (roster.settings.name.view() != peers_.cluster()) {
-            why = "its store is used by the cluster '" + roster.settings.name.to_std() +
+        } else if (membership.settings.name.view() != peers_.cluster()) {
+            why = "its store is used by the cluster '" + membership.settings.name.to_std() +
                   "'\nCheck --cluster, or give each cluster a store of its own.";
-        } else if (roster.settings.patience != settings_.patience) {
-            why = fmt::format("its members have --store-patience {}ms\nGive this node the same.",
-                              roster.settings.patience);
-        } else if (roster.count(Member::active) >= Roster::most_members) {
+        } else if (membership.settings.grace_period != settings_.grace_period) {
+            why =
+                fmt::format("its members have --store-grace-period {}ms\nGive this node the same.",
+                            membership.settings.grace_period);
+        } else if (membership.count(Member::active) >= MembershipView::max_members) {
             why = "it has 64 members, and more are not possible\nDrain one first.";
         } else if (!settings_.numbers_its_name && member.name == settings_.self.name) {
             why = "it has a node '" + member.name.to_std() + "'\nChoose another name with --node.";
@@ -127,20 +129,21 @@ bool Membership::fits_in(Roster const& roster)
         } else {
             continue;
         }
-        if (heartbeats_.is_beating(member.id)) {
+        if (heartbeats_.is_heartbeating(member.id)) {
             listener_.cannot_join(why);
         } else if (fits) {
-            say(LogLevel::info,
+            log_once(
+                LogLevel::info,
                 fmt::format("waiting to see whether node '{0}' still runs, for up to {1} s. If it "
                             "is gone for sure: janusc cluster evict {0}",
-                            member.name.view(), roster.settings.patience / 1'000));
+                            member.name.view(), membership.settings.grace_period / 1'000));
         }
         fits = false;
     }
     return fits;
 }
 
-void Membership::finish_joining(Roster& next)
+void Membership::finish_joining(MembershipView& next)
 {
     if (probes_->is_confirmed()) {
         next.find(self_)->status = Member::active;
@@ -151,11 +154,11 @@ void Membership::finish_joining(Roster& next)
             names += fmt::format(" '{}' at {}", next.find(id)->name.view(),
                                  next.find(id)->address.view());
         }
-        say(LogLevel::warning,
-            fmt::format(
-                "cannot join yet: no contact both ways between {} and{}. Check --advertise, "
-                "--tls and firewalls; for a node that is gone, `janusc cluster evict`",
-                settings_.self.address.view(), names.empty() ? " the others" : names));
+        log_once(LogLevel::warning,
+                 fmt::format(
+                     "cannot join yet: no contact both ways between {} and{}. Check --advertise, "
+                     "--tls and firewalls; for a node that is gone, `janusc cluster evict`",
+                     settings_.self.address.view(), names.empty() ? " the others" : names));
         next_attempt_ =
             now() + 5'000 + static_cast<std::int64_t>(peers_.runtime().random().next() % 10'000);
         next.remove(self_, Member::left, "unconfirmed", wall_time());

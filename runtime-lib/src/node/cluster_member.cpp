@@ -35,7 +35,7 @@ ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, Gra
                ? nullptr
                : open_tls_net(*tcp_, {options.cluster.tls, options.cluster.name,
                                       [this](auto line) {
-                                          peers_.rejections().add(Rejected::stranger, line);
+                                          peers_.rejections().add(Rejected::unauthenticated, line);
                                       }})),
       net_(tls_   ? *tls_
            : tcp_ ? *tcp_
@@ -89,8 +89,8 @@ void ClusterMember::start()
     ClusterOptions const& given = options_.cluster;
     RecoveringStore& store = placement_.host.shared_store();
     membership_.reset(
-        new Membership({describe_self(), given.node.empty(), given.store_patience.millis()}, store,
-                       peers_, clock_, lease_, *this));
+        new Membership({describe_self(), given.node.empty(), given.store_grace_period.millis()},
+                       store, peers_, clock_, lease_, *this));
     net_.after(0, [this] {
         membership_->start();
         balancer_.start();
@@ -101,7 +101,7 @@ void ClusterMember::wait_until_joined()
 {
     while (!runtime_.block_until([this] { return lease_.is_held(); },
                                  runtime_.elapsed_milliseconds() + 2)) {
-        if (is_ending_ && !placement_.roster()->is_active(lease_.holder())) {
+        if (is_ending_ && !placement_.membership()->is_active(lease_.holder())) {
             throw ClusterError("told to end before it had joined the cluster");
         }
         LockGuard const guard(lock_);
@@ -157,8 +157,8 @@ String ClusterMember::name()
 
 std::string ClusterMember::describe(NodeId node)
 {
-    auto const roster = placement_.roster();
-    Member const* const member = roster->find(node);
+    auto const membership = placement_.membership();
+    Member const* const member = membership->find(node);
     return member != nullptr ? "node '" + member->name.to_std() + "'" : "a node";
 }
 
@@ -169,10 +169,10 @@ bool ClusterMember::has_room(Address actor, bool is_strict) noexcept
 
 void ClusterMember::request_abandoned(Cell& peer) noexcept
 {
-    post_to_peer(peer, [](Peer& way) { way.look_for_abandoned(); });
+    post_to_peer(peer, [](Peer& remote) { remote.look_for_abandoned(); });
 }
 
-std::string ClusterMember::obstacle()
+std::string ClusterMember::readiness_problem()
 {
     return is_ending_         ? "draining"
            : lease_.is_held() ? ""
@@ -182,46 +182,47 @@ std::string ClusterMember::obstacle()
 }
 
 // Peers hear of a member before routes do, which then send to it.
-void ClusterMember::roster_changed(Roster const& roster, NodeId self)
+void ClusterMember::on_membership_changed(MembershipView const& membership, NodeId self)
 {
-    bool const begins_anew = peers_.self() != self;
-    if (begins_anew) {
+    bool const is_new_member = peers_.self() != self;
+    if (is_new_member) {
         peers_.begin_as(self);
         placement_.host.wake_all();
     }
-    auto const before = placement_.roster();
+    auto const before = placement_.membership();
     for (Member const& member : before->members) {
         // A newcomer that the store has forgotten may apply again under the same number.
-        bool const is_forgotten = begins_anew && roster.find(member.id) == nullptr;
-        if (member.is_live() && !roster.is_live(member.id) && member.id != self && !is_forgotten) {
+        bool const is_forgotten = is_new_member && membership.find(member.id) == nullptr;
+        if (member.is_live() && !membership.is_live(member.id) && member.id != self &&
+            !is_forgotten) {
             peers_.lost(member.id);
         }
     }
-    for (Member const& member : roster.members) {
+    for (Member const& member : membership.members) {
         if (member.id == self) {
             LockGuard const guard(lock_);
             name_ = member.name;
         } else if (member.is_live()) {
             // Only then does each know the other.
-            bool const may_dial = roster.is_active(self) && member.status == Member::active;
+            bool const may_dial = membership.is_active(self) && member.status == Member::active;
             peers_.joined(member.id, may_dial ? member.address.to_std() : "");
         }
     }
-    placement_.set_roster(roster);
-    for (Member const& member : roster.members) {
+    placement_.set_membership(membership);
+    for (Member const& member : membership.members) {
         Member const* const known = before->find(member.id);
         if (known != nullptr ? known->status_text() != member.status_text() : member.is_live()) {
             announce(member, known == nullptr);
-            tell_watchers_of(member, before->is_active(member.id));
+            notify_watchers_of(member, before->is_active(member.id));
         }
     }
-    balancer_.obey(roster.settings);
-    if (roster.is_active(self) && roster.find(self)->is_draining) {
+    balancer_.handle_command(membership.settings);
+    if (membership.is_active(self) && membership.find(self)->is_draining) {
         request_end();
     }
-    runtime_.metrics.view_version.set(static_cast<double>(roster.view));
+    runtime_.metrics.view_version.set(static_cast<double>(membership.view));
     for (std::string_view const status : {"joining", "active", "draining"}) {
-        auto const count = std::ranges::count(roster.members, status, &Member::status_text);
+        auto const count = std::ranges::count(membership.members, status, &Member::status_text);
         runtime_.metrics.members.set(static_cast<double>(count), status);
     }
 }
@@ -253,8 +254,8 @@ void ClusterMember::add_watcher(ActorRef<ClusterEvent> const& actor)
     net_.after(0, [this, actor] {
         std::erase_if(watchers_, [&](auto const& one) { return one == actor || !one.is_alive(); });
         watchers_.push_back(actor);
-        auto const roster = placement_.roster();
-        for (Member const& member : roster->members) {
+        auto const membership = placement_.membership();
+        for (Member const& member : membership->members) {
             if (member.status == Member::active) {
                 actor.tell(ClusterEvent::Up{member.name});
             }
@@ -263,7 +264,7 @@ void ClusterMember::add_watcher(ActorRef<ClusterEvent> const& actor)
     });
 }
 
-void ClusterMember::tell_watchers_of(Member const& member, bool was_active)
+void ClusterMember::notify_watchers_of(Member const& member, bool was_active)
 {
     std::erase_if(watchers_, [](auto const& one) { return !one.is_alive(); });
     for (ActorRef<ClusterEvent> const& watcher : watchers_) {

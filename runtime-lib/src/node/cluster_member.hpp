@@ -30,9 +30,9 @@ public:
     // Before the runtime's threads end.
     void disconnect();
 
-    bool is_member() { return placement_.roster()->is_live(lease_.holder()); }
+    bool is_member() { return placement_.membership()->is_live(lease_.holder()); }
     // Why it is not ready; empty if it is.
-    std::string obstacle();
+    std::string readiness_problem();
     String name();
     void add_watcher(ActorRef<ClusterEvent> const& actor);
     Peers& peers() noexcept { return peers_; }
@@ -44,14 +44,14 @@ public:
     void request_abandoned(Cell& peer) noexcept override;
 
 private:
-    void roster_changed(Roster const& roster, NodeId self) override;
+    void on_membership_changed(MembershipView const& membership, NodeId self) override;
     void loads_changed(std::map<NodeId, std::int64_t> loads) override;
     NodeReport report() override;
     void cannot_join(std::string const& why) override;
 
     Member describe_self();
     void announce(Member const& member, bool is_first_sight);
-    void tell_watchers_of(Member const& member, bool was_active);
+    void notify_watchers_of(Member const& member, bool was_active);
 
     Options const& options_;
     Runtime& runtime_;

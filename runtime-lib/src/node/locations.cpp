@@ -29,7 +29,7 @@ Task<NodeId> host_of_grain(Address grain, Duration timeout)
 }
 
 // Why it cannot be; null if it may.
-char const* obstacle_to_move(Placement& placement, Address grain, Member const* target)
+char const* migration_error(Placement& placement, Address grain, Member const* target)
 {
     if (target == nullptr || target->status != Member::active) {
         return "unknown_node";
@@ -59,8 +59,8 @@ Task<Option<String>> node_of(Address actor)
         auto finding = host_of_grain(actor, default_ask_timeout);
         node = co_await finding;
     }
-    auto const roster = member->placement().roster();
-    co_return roster->is_live(node) ? Option<String>(roster->find(node)->name) : none;
+    auto const membership = member->placement().membership();
+    co_return membership->is_live(node) ? Option<String>(membership->find(node)->name) : none;
 }
 
 Task<Result<void, Error>> migrate(Address grain, String node)
@@ -70,10 +70,10 @@ Task<Result<void, Error>> migrate(Address grain, String node)
     if (member == nullptr) {
         co_return node == cluster::here() ? Outcome(Unit{}) : Outcome(Error("unknown_node"));
     }
-    auto const roster = member->placement().roster();
-    Member const* const target = roster->named(node.view());
-    if (char const* const obstacle = obstacle_to_move(member->placement(), grain, target)) {
-        co_return Error(String(std::string_view(obstacle)));
+    auto const membership = member->placement().membership();
+    Member const* const target = membership->named(node.view());
+    if (char const* const readiness_problem = migration_error(member->placement(), grain, target)) {
+        co_return Error(String(std::string_view(readiness_problem)));
     }
     member->placement().host.tell(grain, {.kind = GrainNote::move, .node = target->id});
     if (grain == own_address()) {
@@ -105,8 +105,8 @@ List<String> cluster::nodes()
         return {here()};
     }
     List<String> names;
-    auto const roster = detail::own_member()->placement().roster();
-    for (detail::Member const& member : roster->members) {
+    auto const membership = detail::own_member()->placement().membership();
+    for (detail::Member const& member : membership->members) {
         if (member.status == detail::Member::active) {
             names.push(member.name);
         }

@@ -48,7 +48,7 @@ Runtime::Settings settings_from(Options const& options, Seams seams, Log* own_lo
     return settings;
 }
 
-void tell_network(Runtime& runtime, void (NodeNetwork::*step)())
+void notify_network(Runtime& runtime, void (NodeNetwork::*step)())
 {
     runtime.network_lock.lock();
     auto const network = runtime.network;
@@ -83,7 +83,7 @@ Node::~Node()
 {
     interrupts_.reset();
     stop();
-    tell_network(*runtime_, &NodeNetwork::stop);
+    notify_network(*runtime_, &NodeNetwork::stop);
     if (runtime_->has_lost_threads()) {
         // They may still use all of it.
         static_cast<void>(grains_.release());
@@ -120,7 +120,7 @@ void Node::open_admin_port()
     }
     admin_ = std::make_unique<AdminServer>(options_.admin, *runtime_, [this]() -> std::string {
         if (cluster_) {
-            return cluster_->obstacle();
+            return cluster_->readiness_problem();
         }
         return runtime_->is_ending() || runtime_->is_stopping() ? "stopping" : "";
     });
@@ -139,7 +139,7 @@ void Node::stop_all_actors()
     stopped_ = true;
     bool const was_empty = cluster_ && cluster_->has_drained(); // a grain may come late
     runtime_->begin_stopping();
-    tell_network(*runtime_, &NodeNetwork::close_sockets);
+    notify_network(*runtime_, &NodeNetwork::close_sockets);
     stop_actors(*runtime_);
     if (cluster_) { // their last messages may still be looking for their grains
         wait_until([&] { return runtime_->is_idle() && (cluster_->has_drained() || !was_empty); },

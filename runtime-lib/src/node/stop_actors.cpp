@@ -83,7 +83,7 @@ std::vector<Address> actors_to_end(Runtime& runtime)
 Task<bool> wait_for_end(Address actor)
 {
     Runtime& runtime = *actor.cell->runtime;
-    std::int64_t const patience = 2 * runtime.shutdown_milliseconds();
+    std::int64_t const timeout = 2 * runtime.shutdown_milliseconds();
     monitor_address(actor);
     for (std::int64_t waited = 0;; waited += Ending::interval) {
         Ending ending(actor);
@@ -93,7 +93,7 @@ Task<bool> wait_for_end(Address actor)
             extras_of(current_cell()).postponed.clear();
             co_return true;
         }
-        if (runtime.is_stuck(*actor.cell) || (runtime.has_stuck_turn() && waited > patience)) {
+        if (runtime.is_stuck(*actor.cell) || (runtime.has_stuck_turn() && waited > timeout)) {
             co_return false;
         }
     }

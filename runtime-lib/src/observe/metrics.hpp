@@ -33,7 +33,7 @@ public:
 
     GaugeMetric<1> grains;        ///< by type
     CounterMetric<2> activations; ///< by type and outcome
-    CounterMetric<2> moves;       ///< by reason and outcome
+    CounterMetric<2> migrations;  ///< by reason and outcome
     HistogramMetric move_frozen;
     HistogramMetric reminder_delay;
 };

@@ -9,11 +9,11 @@ void BulkLane::add(Address to, std::string frame)
     waiting_.emplace_back(key_of(to), std::move(frame));
 }
 
-void BulkLane::feed(Session& session)
+void BulkLane::feed(ReliableLink& link)
 {
     auto const& [to, frame] = waiting_.front();
     std::string_view const part = std::string_view(frame).substr(fed_, piece);
-    session.send_framed(framed(FrameKind::piece, part));
+    link.send_framed(framed(FrameKind::piece, part));
     size_ -= part.size();
     fed_ += part.size();
     if (fed_ == frame.size()) {

@@ -6,7 +6,7 @@
 #include <deque>
 #include <map>
 
-#include "peer/session.hpp"
+#include "peer/reliable_link.hpp"
 
 namespace janus::detail {
 
@@ -21,12 +21,12 @@ public:
     std::size_t size() const noexcept { return size_; }
     void add(Address to, std::string frame);
 
-    bool can_feed(Session const& session) const noexcept
+    bool can_feed(ReliableLink const& link) const noexcept
     {
-        return size_ != 0 && session.unconfirmed() < 16 * piece;
+        return size_ != 0 && link.unacked_bytes() < 16 * piece;
     }
     // One piece.
-    void feed(Session& session);
+    void feed(ReliableLink& link);
 
 private:
     using Key = std::pair<std::uint32_t, std::uint32_t>;

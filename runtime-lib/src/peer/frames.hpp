@@ -115,7 +115,7 @@ struct MessageHead {
     }
 };
 
-struct AnswerFrame {
+struct ReplyFrame {
     static constexpr FrameKind kind = FrameKind::answer;
 
     std::uint64_t call = 0;
@@ -161,7 +161,7 @@ struct SignalFrame {
     }
 };
 
-struct NoteFrame {
+struct ControlFrame {
     static constexpr FrameKind kind = FrameKind::note;
     ActorName grain;
     GrainNote note;
@@ -193,17 +193,17 @@ struct MailboxFrame {
 struct ProbeFrame {
     static constexpr FrameKind kind = FrameKind::probe;
     std::uint64_t view = 0;
-    Bytes roster;          // if the other side may be behind
+    Bytes membership;      // if the other side may be behind
     std::int64_t sent = 0; // on the asker's clock
-    bool promises = false;
+    bool grants_lease = false;
     bool confirms = false;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("view", view);
-        archive& boost::serialization::make_nvp("roster", roster);
+        archive& boost::serialization::make_nvp("roster", membership);
         archive& boost::serialization::make_nvp("sent", sent);
-        archive& boost::serialization::make_nvp("promises", promises);
+        archive& boost::serialization::make_nvp("promises", grants_lease);
         archive& boost::serialization::make_nvp("confirms", confirms);
     }
 };
@@ -232,9 +232,9 @@ struct Frame {
 class FrameReader {
 public:
     // Of a whole frame. A stranger may send less than a member.
-    static constexpr std::size_t most_of_stranger = 4'096;
-    static constexpr std::size_t most_of_probe = std::size_t{4} << 20;
-    static constexpr std::size_t most_of_member = std::size_t{65} << 20;
+    static constexpr std::size_t max_handshake_frame = 4'096;
+    static constexpr std::size_t max_probe_frame = std::size_t{4} << 20;
+    static constexpr std::size_t max_member_frame = std::size_t{65} << 20;
 
     void allow(std::size_t largest) noexcept { largest_ = largest; }
     void add(std::string_view piece);
@@ -247,7 +247,7 @@ public:
 private:
     std::string bytes_;
     std::size_t read_ = 0;
-    std::size_t largest_ = most_of_stranger;
+    std::size_t largest_ = max_handshake_frame;
     bool failed_ = false;
 };
 

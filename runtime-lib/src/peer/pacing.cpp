@@ -4,7 +4,7 @@
 
 namespace janus::detail {
 
-bool Pacing::gives_way(Cell& cell)
+bool Pacing::try_yield(Cell& cell)
 {
     Worker* const worker = this_thread().worker;
     if (worker != nullptr) {
@@ -22,10 +22,10 @@ bool Pacing::waits_for_more(Cell& cell, std::size_t unwritten)
         written_ = now;
         return false;
     }
-    return gives_way(cell);
+    return try_yield(cell);
 }
 
-void Pacing::poll(Cell& cell, Session& session)
+void Pacing::poll(Cell& cell, ReliableLink& link)
 {
     Runtime& runtime = *cell.runtime;
     Worker* const worker = this_thread().worker;
@@ -33,7 +33,7 @@ void Pacing::poll(Cell& cell, Session& session)
         return;
     }
     polling_.with([&](auto has_time) {
-        return session.poll(
+        return link.poll(
             [&] { return has_time() && cell.signals.load() == nullptr && !runtime.has_shared(); });
     });
 }

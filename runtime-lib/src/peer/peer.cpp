@@ -47,9 +47,9 @@ Turn Peer::handle(std::unique_ptr<Signal> signal)
     } else if (state_ == State::member) {
         send_signal(*signal);
     } else {
-        answer_for_lost(*signal);
+        reply_for_lost_node(*signal);
     }
-    if (session_.unwritten() >= large_write) {
+    if (reliable_link_.unwritten() >= large_write) {
         flush();
     }
     return Turn::goes_on;
@@ -57,44 +57,44 @@ Turn Peer::handle(std::unique_ptr<Signal> signal)
 
 bool Peer::has_work() noexcept
 {
-    bool const has_room_again =
+    bool const has_capacity_again =
         std::ranges::any_of(full_here_, [](Full const& full) { return has_capacity(full.actor); });
-    return has_unread_ || session_.unwritten() != 0 || bulk_.can_feed(session_) ||
-           unconfirmed() != unconfirmed_.load() || has_room_again ||
-           (waits_for_soon_ ? soon_.fired.load(std::memory_order_acquire) : has_chores()) ||
+    return has_unread_ || reliable_link_.unwritten() != 0 || bulk_.can_feed(reliable_link_) ||
+           unacked_bytes() != unacked_bytes_.load() || has_capacity_again ||
+           (waits_for_soon_ ? soon_.fired.load(std::memory_order_acquire) : has_pending_work()) ||
            (redial_after_ != 0 && redial_.fired.load(std::memory_order_acquire));
 }
 
 void Peer::flush()
 {
-    session_.flush();
-    show_unconfirmed();
+    reliable_link_.flush();
+    publish_unacked_bytes();
     release_waiting(cell());
 }
 
 Turn Peer::work()
 {
     if (has_unread_) {
-        take_frames(turn_budget - 1);
+        read_frames(turn_budget - 1);
     }
-    report_room();
-    while (bulk_.can_feed(session_)) {
-        bulk_.feed(session_);
+    report_capacity();
+    while (bulk_.can_feed(reliable_link_)) {
+        bulk_.feed(reliable_link_);
         sent_ = {}; // it may have ended a message
     }
-    if (session_.unwritten() != 0 && !is_awaited_ &&
-        pacing_.waits_for_more(cell(), session_.unwritten())) {
+    if (reliable_link_.unwritten() != 0 && !is_awaited_ &&
+        pacing_.waits_for_more(cell(), reliable_link_.unwritten())) {
         return Turn::over;
     }
     bool const is_due = soon_.fired.exchange(false, std::memory_order_acq_rel);
     if (is_due && std::exchange(has_abandoned_, false)) {
         cancel_abandoned();
     }
-    is_due || session_.unwritten() != 0 || session_.to_confirm() >= large_write
+    is_due || reliable_link_.unwritten() != 0 || reliable_link_.bytes_to_ack() >= large_write
         ? flush()
-        : show_unconfirmed();
+        : publish_unacked_bytes();
     waits_for_soon_ = waits_for_soon_ && !is_due;
-    if (!waits_for_soon_ && has_chores()) {
+    if (!waits_for_soon_ && has_pending_work()) {
         waits_for_soon_ = true;
         disarm(soon_);
         arm(soon_, cell(), now_milliseconds(cell()) + 5);
@@ -104,18 +104,18 @@ Turn Peer::work()
         dial();
     }
     // Receivers handle a few messages while those are in the cache; others have their turn too.
-    if (has_unread_ && pacing_.gives_way(cell())) {
+    if (has_unread_ && pacing_.try_yield(cell())) {
         return Turn::over;
     }
     if (std::exchange(is_awaited_, false)) {
-        pacing_.poll(cell(), session_);
+        pacing_.poll(cell(), reliable_link_);
     }
     return Turn::goes_on;
 }
 
 Peer::Open Peer::open() const noexcept
 {
-    return {unconfirmed(),    calls_.size(),   references_.open_callers,
+    return {unacked_bytes(),  calls_.size(),   references_.open_callers,
             watching_.size(), watched_.size(), links_.size()};
 }
 
@@ -161,9 +161,9 @@ void Peer::dialled(std::unique_ptr<Stream> stream)
     }
     stream_ = peers_.new_number();
     reader_ = FrameReader();
-    greeting_ = std::move(stream);
-    greeting_->write(to_frame(hello()));
-    greeting_->read([&cell = cell(), number = stream_](std::string_view piece) {
+    handshake_ = std::move(stream);
+    handshake_->write(to_frame(hello()));
+    handshake_->read([&cell = cell(), number = stream_](std::string_view piece) {
         post_to_peer(
             cell, [number, bytes = std::string(piece)](Peer& peer) { peer.read(number, bytes); });
     });
@@ -178,30 +178,30 @@ void Peer::accepted(std::unique_ptr<Stream> stream, std::uint64_t number, Hello 
     stream->write(to_frame(this->hello()));
     stream_ = number;
     reader_ = FrameReader();
-    if (!begin_session(std::move(stream), hello)) {
+    if (!resume_link(std::move(stream), hello)) {
         disconnect();
     }
 }
 
-bool Peer::begin_session(std::unique_ptr<Stream> stream, Hello const& hello)
+bool Peer::resume_link(std::unique_ptr<Stream> stream, Hello const& hello)
 {
-    if (!session_.connect(std::move(stream), hello.received)) {
+    if (!reliable_link_.connect(std::move(stream), hello.received)) {
         reject(Rejected::frame, "a hello that confirms frames it cannot have got");
         return false;
     }
-    reader_.allow(FrameReader::most_of_member);
+    reader_.allow(FrameReader::max_member_frame);
     if (hello.types != message_type_digest() && !std::exchange(has_sent_types_, true)) {
         TypesFrame frame;
         for (MessageTypeEntry const& type : message_type_list()) {
             frame.types.push({String(type.name), type.revision, type.fields});
         }
-        session_.send(frame);
+        reliable_link_.send(frame);
     }
     return true;
 }
 
 // Says before the first message fails what a deployment of two versions will not understand.
-void Peer::take_types(TypesFrame const& frame)
+void Peer::on_types(TypesFrame const& frame)
 {
     if (std::exchange(has_compared_types_, true)) {
         return;
@@ -230,15 +230,15 @@ Hello Peer::hello() const
     hello.node = self_;
     hello.attempt = stream_;
     hello.to = node_;
-    hello.received = session_.received();
+    hello.received = reliable_link_.received();
     hello.types = message_type_digest();
     return hello;
 }
 
 void Peer::disconnect()
 {
-    session_.disconnect();
-    greeting_ = nullptr;
+    reliable_link_.disconnect();
+    handshake_ = nullptr;
     stream_ = 0;
     has_unread_ = false;
     if (state_ == State::member && self_ < node_) {
@@ -256,16 +256,16 @@ void Peer::read(std::uint64_t stream, std::string_view piece)
     reader_.add(piece);
     has_unread_ = true;
     if (piece.empty()) {
-        take_frames(SIZE_MAX);
+        read_frames(SIZE_MAX);
         disconnect();
     }
 }
 
-void Peer::take_frames(std::size_t most)
+void Peer::read_frames(std::size_t max_frames)
 {
-    for (; has_unread_ && most > 0; --most) {
+    for (; has_unread_ && max_frames > 0; --max_frames) {
         std::optional<Frame> const frame = reader_.next();
-        has_unread_ = frame && self_ == peers_.self() && take(*frame);
+        has_unread_ = frame && self_ == peers_.self() && on_frame(*frame);
     }
     if (reader_.failed()) {
         reject(Rejected::frame, "a frame of an impossible length; the connection is made anew");
@@ -274,17 +274,17 @@ void Peer::take_frames(std::size_t most)
 }
 
 // False: the rest of the stream is not to be read.
-bool Peer::take(Frame const& frame)
+bool Peer::on_frame(Frame const& frame)
 {
-    if (!session_.is_connected()) {
-        return take_hello(frame);
+    if (!reliable_link_.is_connected()) {
+        return on_hello(frame);
     }
     if (is_counted(frame.kind)) {
-        session_.count_received(frame);
-        frame.kind == FrameKind::piece ? take_piece(frame.content) : take_counted(frame);
+        reliable_link_.count_received(frame);
+        frame.kind == FrameKind::piece ? on_piece(frame.content) : on_counted_frame(frame);
     } else if (Option<Received> const received = frame.as<Received>(); received.is_none()) {
         reject(Rejected::frame, "a damaged frame");
-    } else if (!session_.confirmed(received->count)) {
+    } else if (!reliable_link_.on_ack(received->count)) {
         reject(Rejected::frame, "a confirmation of frames it cannot have got");
         disconnect();
         return false;
@@ -292,13 +292,13 @@ bool Peer::take(Frame const& frame)
     return true;
 }
 
-void Peer::take_piece(std::string_view piece)
+void Peer::on_piece(std::string_view piece)
 {
-    pieces_.allow(FrameReader::most_of_member);
+    pieces_.allow(FrameReader::max_member_frame);
     pieces_.add(piece);
     std::optional<Frame> const whole = pieces_.next();
     if (whole) {
-        take_counted(*whole);
+        on_counted_frame(*whole);
     } else if (pieces_.failed()) {
         reject(Rejected::frame, "a damaged frame");
     }
@@ -307,20 +307,20 @@ void Peer::take_piece(std::string_view piece)
     }
 }
 
-void Peer::take_counted(Frame const& frame)
+void Peer::on_counted_frame(Frame const& frame)
 {
     if (frame.kind == FrameKind::message) {
-        take_message(frame.content);
-    } else if (Option<NoteFrame> const note = frame.as<NoteFrame>()) {
-        take_note(*note);
+        on_message(frame.content);
+    } else if (Option<ControlFrame> const note = frame.as<ControlFrame>()) {
+        on_control_message(*note);
     } else if (Option<MailboxFrame> const mailbox = frame.as<MailboxFrame>()) {
         set_full_there(import_there(mailbox->actor), mailbox->is_full);
-    } else if (Option<AnswerFrame> const answer = frame.as<AnswerFrame>()) {
-        take_answer(*answer);
+    } else if (Option<ReplyFrame> const answer = frame.as<ReplyFrame>()) {
+        on_reply(*answer);
     } else if (Option<TypesFrame> const types = frame.as<TypesFrame>()) {
-        take_types(*types);
+        on_types(*types);
     } else if (Option<SignalFrame> const signal = frame.as<SignalFrame>()) {
-        take_signal(*signal);
+        on_signal(*signal);
     } else if (Option<CancelFrame> const cancel = frame.as<CancelFrame>()) {
         if (auto const request = requests_.extract(cancel->call)) {
             abandon(*request.mapped());
@@ -330,18 +330,18 @@ void Peer::take_counted(Frame const& frame)
     }
 }
 
-bool Peer::take_hello(Frame const& frame)
+bool Peer::on_hello(Frame const& frame)
 {
     Option<Hello> const hello = frame.as<Hello>();
     if (std::string const conflict = hello ? version_conflict(*hello) : ""; !conflict.empty()) {
-        peers_.rejections().add(Rejected::stranger,
+        peers_.rejections().add(Rejected::unauthenticated,
                                 "the node at '" + address_ + "' is refused: " + conflict);
         disconnect();
         return false;
     }
-    if (greeting_ == nullptr || hello.is_none() || hello->node != node_ ||
-        hello->cluster.view() != peers_.cluster() || !begin_session(std::move(greeting_), *hello)) {
-        peers_.rejections().add(Rejected::stranger,
+    if (handshake_ == nullptr || hello.is_none() || hello->node != node_ ||
+        hello->cluster.view() != peers_.cluster() || !resume_link(std::move(handshake_), *hello)) {
+        peers_.rejections().add(Rejected::unauthenticated,
                                 described() + " is not the one that answers at '" + address_ + "'");
         disconnect();
         return false;

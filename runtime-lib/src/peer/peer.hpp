@@ -18,7 +18,7 @@
 #include "peer/frames.hpp"
 #include "peer/pacing.hpp"
 #include "peer/peers.hpp"
-#include "peer/session.hpp"
+#include "peer/reliable_link.hpp"
 #include "wire/message_codec.hpp"
 #include "wire/references.hpp"
 
@@ -40,7 +40,7 @@ public:
     // -- in its own turn
     void send_message(Address to, Envelope* envelope, std::int64_t delay = 0);
     void tell(Address grain, GrainNote note);
-    void keep_until_confirmed(std::shared_ptr<void const> token);
+    void keep_until_acked(std::shared_ptr<void const> token);
     void joined(std::string address);
     void lost();
     // The other node has dialled and said hello.
@@ -48,7 +48,7 @@ public:
     // Null: nobody listens there.
     void dialled(std::unique_ptr<Stream> stream);
     void read(std::uint64_t stream, std::string_view piece);
-    void answer(std::uint64_t call, EncodedAnswer answer);
+    void answer(std::uint64_t call, EncodedReply answer);
     void look_for_abandoned() { has_abandoned_ = true; }
 
     // What is under way between the two nodes. For simulations, between turns.
@@ -88,42 +88,42 @@ private:
     void cancel_abandoned();
     void keep_calls(std::vector<RemoteCall> calls);
     void send_signal(Signal& signal);
-    void answer_for_lost(Signal& signal);
+    void reply_for_lost_node(Signal& signal);
 
     Hello hello() const;
     void dial();
     void disconnect();
-    void take_frames(std::size_t most);
-    bool take(Frame const& frame);
-    void take_counted(Frame const& frame);
-    void take_piece(std::string_view piece);
-    bool take_hello(Frame const& frame);
-    bool begin_session(std::unique_ptr<Stream> stream, Hello const& hello);
+    void read_frames(std::size_t max_frames);
+    bool on_frame(Frame const& frame);
+    void on_counted_frame(Frame const& frame);
+    void on_piece(std::string_view piece);
+    bool on_hello(Frame const& frame);
+    bool resume_link(std::unique_ptr<Stream> stream, Hello const& hello);
     std::string described() const;
     void reject(Rejected what, std::string const& sent);
-    void take_types(TypesFrame const& frame);
-    void take_answer(AnswerFrame const& frame);
-    bool take_head(std::string_view head);
-    void take_message(std::string_view frame);
+    void on_types(TypesFrame const& frame);
+    void on_reply(ReplyFrame const& frame);
+    bool on_message_head(std::string_view head);
+    void on_message(std::string_view frame);
     void deliver(Envelope* envelope);
-    void take_note(NoteFrame frame);
+    void on_control_message(ControlFrame frame);
     // A grain as its cell on the other node.
     Address import_there(ActorName const& name);
-    void take_signal(SignalFrame const& frame);
-    void take_monitor(SignalFrame const& frame, Address target, Address watcher);
+    void on_signal(SignalFrame const& frame);
+    void on_monitor(SignalFrame const& frame, Address target, Address watcher);
     void refuse_signal_there(SignalFrame::What answer, SignalFrame const& frame);
 
-    std::size_t unconfirmed() const { return session_.unconfirmed() + bulk_.size(); }
-    bool has_chores() const
+    std::size_t unacked_bytes() const { return reliable_link_.unacked_bytes() + bulk_.size(); }
+    bool has_pending_work() const
     {
-        return session_.to_confirm() != 0 || !full_here_.empty() || has_abandoned_;
+        return reliable_link_.bytes_to_ack() != 0 || !full_here_.empty() || has_abandoned_;
     }
     void flush();
-    void show_unconfirmed();
-    void drop_confirmed_tokens();
+    void publish_unacked_bytes();
+    void drop_acked_tokens();
     void set_full_there(Address actor, bool is_full);
     void report_full(Address actor, ActorName const& name);
-    void report_room();
+    void report_capacity();
 
     Peers& peers_;
     NodeId const self_;
@@ -135,16 +135,16 @@ private:
 
     bool has_sent_types_ = false;
     bool has_compared_types_ = false;
-    Session session_;
+    ReliableLink reliable_link_;
     BulkLane bulk_;
     // With the end of the session that they wait for; none while large frames are still to go.
     std::vector<std::pair<std::optional<std::uint64_t>, std::shared_ptr<void const>>> tokens_;
     FrameReader pieces_; // the other side's
     Pacing pacing_;
-    bool is_awaited_ = false;          // something that is not written yet
-    std::uint64_t stream_ = 0;         // whose bytes count
-    std::uint64_t attempt_ = 0;        // the other side's last
-    std::unique_ptr<Stream> greeting_; // dialled, and without an answer yet
+    bool is_awaited_ = false;           // something that is not written yet
+    std::uint64_t stream_ = 0;          // whose bytes count
+    std::uint64_t attempt_ = 0;         // the other side's last
+    std::unique_ptr<Stream> handshake_; // dialled, and without an answer yet
     FrameReader reader_;
     bool has_unread_ = false;
     Timer redial_;
@@ -155,18 +155,18 @@ private:
     bool waits_for_soon_ = false;
 
     // The last message in each direction: most are like the one before.
-    struct Like {
+    struct CachedHead {
         Address to;
         WireMessage const* type = nullptr;
         MessageHead head;
-    } sent_, taken_;
+    } sent_, received_;
 
     struct Full {
         Address actor;
         ActorName name;
     };
     std::vector<Full> full_here_;
-    std::atomic<std::size_t> unconfirmed_{0};
+    std::atomic<std::size_t> unacked_bytes_{0};
     std::atomic<bool> has_full_there_{false};
     Lock full_lock_;
     std::vector<Address> full_there_;

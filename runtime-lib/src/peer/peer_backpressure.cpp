@@ -11,8 +11,8 @@ namespace janus::detail {
 bool Peer::has_room(Address to, bool is_strict) noexcept
 {
     constexpr std::size_t window = std::size_t{4} << 20;
-    constexpr std::size_t most_queued = std::size_t{64} << 20;
-    if (unconfirmed_.load() >= (is_strict ? most_queued : window) ||
+    constexpr std::size_t max_queued_bytes = std::size_t{64} << 20;
+    if (unacked_bytes_.load() >= (is_strict ? max_queued_bytes : window) ||
         (!is_strict && MailboxLimits().are_exceeded_by(cell().backlog.load()))) {
         return false;
     }
@@ -33,30 +33,30 @@ void Peer::set_full_there(Address actor, bool is_full)
     has_full_there_.store(!full_there_.empty());
 }
 
-void Peer::keep_until_confirmed(std::shared_ptr<void const> token)
+void Peer::keep_until_acked(std::shared_ptr<void const> token)
 {
     tokens_.emplace_back(std::nullopt, std::move(token));
-    drop_confirmed_tokens();
+    drop_acked_tokens();
 }
 
-void Peer::drop_confirmed_tokens()
+void Peer::drop_acked_tokens()
 {
     for (auto& [end, token] : tokens_) {
         if (!end && bulk_.size() == 0) {
-            end = session_.end();
+            end = reliable_link_.end();
         }
     }
     std::erase_if(tokens_, [this](auto const& one) {
-        return one.first && *one.first <= session_.end() - session_.unconfirmed();
+        return one.first && *one.first <= reliable_link_.end() - reliable_link_.unacked_bytes();
     });
 }
 
 // Until the other node has all, this one is not idle.
-void Peer::show_unconfirmed()
+void Peer::publish_unacked_bytes()
 {
-    drop_confirmed_tokens();
-    std::size_t const now = unconfirmed();
-    std::size_t const before = unconfirmed_.exchange(now);
+    drop_acked_tokens();
+    std::size_t const now = unacked_bytes();
+    std::size_t const before = unacked_bytes_.exchange(now);
     if (before == 0 && now != 0) {
         cell().runtime->begin_pending();
     } else if (before != 0 && now == 0) {
@@ -69,16 +69,16 @@ void Peer::report_full(Address actor, ActorName const& name)
     if (std::ranges::find(full_here_, actor, &Full::actor) == full_here_.end()) {
         full_here_.push_back({actor, name});
         cell().runtime->add_waiting_sender(*actor.cell, cell());
-        session_.send(MailboxFrame{name, true});
+        reliable_link_.send(MailboxFrame{name, true});
     }
 }
 
-void Peer::report_room()
+void Peer::report_capacity()
 {
     std::erase_if(full_here_, [this](Full const& full) {
         bool const is_over = has_capacity(full.actor);
         if (is_over) {
-            session_.send(MailboxFrame{full.name, false});
+            reliable_link_.send(MailboxFrame{full.name, false});
         } else if (!full.actor.cell->backpressure.load()) {
             cell().runtime->add_waiting_sender(*full.actor.cell, cell());
         }

@@ -45,14 +45,14 @@ Address PeerReferences::import_actor(ActorName const& name, Protocols const& pro
     if (name.node == peers_.self()) {
         return peers_.exported().find(name.number, name.generation, protocols);
     }
-    Cell* const way = peers_.way_to_named(name.node);
-    return way != nullptr ? Address{way, name.generation, name.number} : Address{};
+    Cell* const target = peers_.cell_for_named(name.node);
+    return target != nullptr ? Address{target, name.generation, name.number} : Address{};
 }
 
-void PeerReferences::send_answer(std::uint64_t call, EncodedAnswer answer) noexcept
+void PeerReferences::send_answer(std::uint64_t call, EncodedReply answer) noexcept
 {
-    auto const kept = std::make_shared<EncodedAnswer>(std::move(answer));
-    post_to_peer(way_, [call, kept](Peer& peer) { peer.answer(call, std::move(*kept)); });
+    auto const kept = std::make_shared<EncodedReply>(std::move(answer));
+    post_to_peer(peer_cell_, [call, kept](Peer& peer) { peer.answer(call, std::move(*kept)); });
 }
 
 std::int64_t PeerReferences::elapsed_milliseconds() noexcept

@@ -13,19 +13,19 @@ class Peers;
 
 class PeerReferences final : public ReferenceTable {
 public:
-    // `way`: the peer's cell.
-    PeerReferences(Peers& peers, Cell& way) : peers_(peers), way_(way) {}
+    // `target`: the peer's cell.
+    PeerReferences(Peers& peers, Cell& target) : peers_(peers), peer_cell_(target) {}
 
     std::uint64_t this_node() const noexcept override;
     ActorName export_actor(Address actor) override;
     std::uint64_t new_call() override { return next_call_.fetch_add(1, std::memory_order_relaxed); }
     Address import_actor(ActorName const& name, Protocols const& protocols) override;
-    void send_answer(std::uint64_t call, EncodedAnswer answer) noexcept override;
+    void send_answer(std::uint64_t call, EncodedReply answer) noexcept override;
     std::int64_t elapsed_milliseconds() noexcept override;
 
 private:
     Peers& peers_;
-    Cell& way_;
+    Cell& peer_cell_;
     std::atomic<std::uint64_t> next_call_{1};
 };
 

@@ -19,14 +19,15 @@ namespace janus::detail {
 
 void Peer::send_frame(Address to, std::string frame)
 {
-    bulk_.takes(to, frame.size()) ? bulk_.add(to, std::move(frame)) : session_.send_framed(frame);
+    bulk_.takes(to, frame.size()) ? bulk_.add(to, std::move(frame))
+                                  : reliable_link_.send_framed(frame);
 }
 
 void Peer::cancel_abandoned()
 {
     for (auto& [number, call] : calls_) {
         if (call.is_abandoned() && !std::exchange(call.is_cancelled, true)) {
-            session_.send(CancelFrame{number});
+            reliable_link_.send(CancelFrame{number});
         }
     }
 }
@@ -71,9 +72,9 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
     bool const is_bulk = bulk_.takes(to, message.bytes.size());
     if (!is_bulk && to == sent_.to && message.type == sent_.type && callers == sent_.head.callers &&
         delay == sent_.head.delay) {
-        session_.send_message({}, message.bytes);
+        reliable_link_.send_message({}, message.bytes);
         if (request == nullptr && cell().runtime->strikes(Faults::Site::bug_delivers_twice)) {
-            session_.send_message({}, message.bytes);
+            reliable_link_.send_message({}, message.bytes);
         }
     } else {
         sent_ = {to,
@@ -83,7 +84,7 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
         std::string frame;
         append_message(frame, encode(sent_.head).unwrap(), message.bytes);
         is_bulk ? bulk_.add(std::exchange(sent_, {}).to, std::move(frame))
-                : session_.send_framed(frame);
+                : reliable_link_.send_framed(frame);
     }
     drop_silently(envelope, AskError{AskError::NoReply{}});
 }
@@ -91,21 +92,21 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
 void Peer::tell(Address grain, GrainNote note)
 {
     if (state_ == State::member) {
-        send_frame(grain, to_frame(NoteFrame{references_.export_actor(grain), std::move(note)}));
+        send_frame(grain, to_frame(ControlFrame{references_.export_actor(grain), std::move(note)}));
     }
 }
 
-void Peer::answer(std::uint64_t call, EncodedAnswer answer)
+void Peer::answer(std::uint64_t call, EncodedReply answer)
 {
     if (state_ == State::member) {
         is_awaited_ = true;
         keep_calls(std::move(answer.calls));
         requests_.erase(call);
-        AnswerFrame const frame{call, Bytes(answer.bytes)};
+        ReplyFrame const frame{call, Bytes(answer.bytes)};
         answer.bytes.size() > BulkLane::piece ? bulk_.add(BulkLane::caller, to_frame(frame))
-                                              : session_.send(frame);
+                                              : reliable_link_.send(frame);
         if (cell().runtime->strikes(Faults::Site::bug_answers_twice)) {
-            session_.send(frame);
+            reliable_link_.send(frame);
         }
     }
 }
@@ -157,7 +158,7 @@ void Peer::send_signal(Signal& signal)
     }
 }
 
-void Peer::answer_for_lost(Signal& signal)
+void Peer::reply_for_lost_node(Signal& signal)
 {
     if (signal.to.is_grain()) {
         return; // for an incarnation that has ended with its node
@@ -176,7 +177,7 @@ void Peer::lost()
     state_ = State::lost;
     cell().phase.store(Phase::draining, std::memory_order_relaxed); // see `is_alive`
     disconnect();
-    session_ = Session();
+    reliable_link_ = ReliableLink();
     bulk_ = BulkLane();
     tokens_.clear();
     reader_ = pieces_ = FrameReader();
@@ -208,26 +209,26 @@ Address Peer::import_there(ActorName const& name)
     return actor;
 }
 
-bool Peer::take_head(std::string_view head)
+bool Peer::on_message_head(std::string_view head)
 {
     Option<MessageHead> found = decode<MessageHead>(head);
-    taken_ = {};
+    received_ = {};
     if (found) {
-        taken_.type = find_message_type(found->type.view(), found->revision);
-        taken_.head = *found;
+        received_.type = find_message_type(found->type.view(), found->revision);
+        received_.head = *found;
     }
     return found.is_some();
 }
 
-void Peer::take_message(std::string_view frame)
+void Peer::on_message(std::string_view frame)
 {
     ByteCursor cursor(frame);
     if (std::string_view const bytes = cursor.counted();
-        cursor.failed() || (!bytes.empty() && !take_head(bytes))) {
+        cursor.failed() || (!bytes.empty() && !on_message_head(bytes))) {
         return reject(Rejected::frame, "a damaged frame");
     }
     std::string_view const content = cursor.rest();
-    auto& [to, type, head] = taken_;
+    auto& [to, type, head] = received_;
     if (type == nullptr) {
         reject(Rejected::message_type, "messages that this program does not know: " +
                                            message_type_text(head.type.view(), head.revision));
@@ -260,22 +261,22 @@ void Peer::deliver(Envelope* envelope)
 {
     AnswerSlot* const request = request_slot(envelope->slot);
     if (request != nullptr) {
-        import_callers(*request, taken_.head.callers, references_);
+        import_callers(*request, received_.head.callers, references_);
     }
-    if (taken_.head.delay == MessageHead::overdue && taken_.to.is_grain()) {
-        cell().runtime->grains->inherit(taken_.to, OwnedEnvelope(envelope));
+    if (received_.head.delay == MessageHead::overdue && received_.to.is_grain()) {
+        cell().runtime->grains->inherit(received_.to, OwnedEnvelope(envelope));
     } else if (request != nullptr) {
-        post_request(taken_.to, envelope, *request);
-    } else if (std::int64_t const delay = std::min(taken_.head.delay, std::int64_t{1} << 42);
+        post_request(received_.to, envelope, *request);
+    } else if (std::int64_t const delay = std::min(received_.head.delay, std::int64_t{1} << 42);
                delay > 0) {
-        resume_timer(taken_.to, {{envelope, {}}, now_milliseconds(cell()) + delay});
-    } else if (post(taken_.to, envelope) == Delivery::overfull &&
+        resume_timer(received_.to, {{envelope, {}}, now_milliseconds(cell()) + delay});
+    } else if (post(received_.to, envelope) == Delivery::overfull &&
                !cell().runtime->strikes(Faults::Site::bug_hides_full_mailbox)) {
-        report_full(taken_.to, taken_.head.to);
+        report_full(received_.to, received_.head.to);
     }
 }
 
-void Peer::take_note(NoteFrame frame)
+void Peer::on_control_message(ControlFrame frame)
 {
     if (Address const grain = references_.import_actor(frame.grain, {}); grain.is_grain()) {
         frame.note.from = node_;
@@ -285,7 +286,7 @@ void Peer::take_note(NoteFrame frame)
     }
 }
 
-void Peer::take_answer(AnswerFrame const& frame)
+void Peer::on_reply(ReplyFrame const& frame)
 {
     auto const call = calls_.extract(frame.call);
     if (call.empty()) {
@@ -295,14 +296,14 @@ void Peer::take_answer(AnswerFrame const& frame)
     }
 }
 
-void Peer::take_signal(SignalFrame const& frame)
+void Peer::on_signal(SignalFrame const& frame)
 {
     using What = SignalFrame::What;
     Address const to = references_.import_actor(frame.to, {});
     Address const from = import_there(frame.from);
     switch (static_cast<What>(frame.what)) {
     case What::monitor:
-        return take_monitor(frame, to, from);
+        return on_monitor(frame, to, from);
     case What::demonitor: {
         auto const watched = std::find_if(watched_.begin(), watched_.end(), [&](auto const& one) {
             return one.second.number == frame.monitor;
@@ -341,7 +342,7 @@ void Peer::take_signal(SignalFrame const& frame)
     }
 }
 
-void Peer::take_monitor(SignalFrame const& frame, Address target, Address watcher)
+void Peer::on_monitor(SignalFrame const& frame, Address target, Address watcher)
 {
     if (target.cell == nullptr) {
         return refuse_signal_there(SignalFrame::What::down, frame);
@@ -360,7 +361,7 @@ void Peer::refuse_signal_there(SignalFrame::What answer, SignalFrame const& fram
     back.from = frame.to;
     back.monitor = frame.monitor;
     back.reason = ExitReason{ExitReason::noproc{}};
-    session_.send(back);
+    reliable_link_.send(back);
 }
 
 } // namespace janus::detail

@@ -8,7 +8,7 @@
 namespace janus::detail {
 
 // A stream that somebody has opened. It belongs to no peer until its hello has come.
-struct Peers::Greeting {
+struct Peers::Handshake {
     std::uint64_t const number;
     FrameReader reader{};
     Cell* peer = nullptr;           // once it is known
@@ -32,8 +32,9 @@ void Peers::begin_as(NodeId self)
     probers_.clear();
     LockGuard const guard(lock_);
     self_.store(self);
-    for (auto const& [node, way] : former_ways_.emplace_back(std::exchange(ways_, {}))) {
-        post_to_peer(*way.cell, [](Peer& peer) { peer.lost(); });
+    for (auto const& [node, target] :
+         former_peers_.emplace_back(std::exchange(peers_by_node_, {}))) {
+        post_to_peer(*target.cell, [](Peer& peer) { peer.lost(); });
     }
 }
 
@@ -43,9 +44,9 @@ void Peers::tell(Address grain, GrainNote note)
                  [grain, note = std::move(note)](Peer& peer) { peer.tell(grain, note); });
 }
 
-void Peers::keep_until_confirmed(Cell& way, std::shared_ptr<void const> token)
+void Peers::keep_until_acked(Cell& target, std::shared_ptr<void const> token)
 {
-    post_to_peer(way, [token = std::move(token)](Peer& peer) { peer.keep_until_confirmed(token); });
+    post_to_peer(target, [token = std::move(token)](Peer& peer) { peer.keep_until_acked(token); });
 }
 
 void Peers::send_timer(Address grain, SuspendedTimer timer)
@@ -56,7 +57,7 @@ void Peers::send_timer(Address grain, SuspendedTimer timer)
     });
 }
 
-void Peers::bequeath(Address grain, OwnedEnvelope message)
+void Peers::transfer_message(Address grain, OwnedEnvelope message)
 {
     post_to_peer(*grain.cell, [grain, message = std::move(message)](Peer& peer) mutable {
         peer.send_message(grain, message.release(), MessageHead::overdue);
@@ -66,43 +67,43 @@ void Peers::bequeath(Address grain, OwnedEnvelope message)
 Cell* Peers::known(NodeId node)
 {
     LockGuard const guard(lock_);
-    auto const found = ways_.find(node);
-    return found == ways_.end() ? nullptr : found->second.cell;
+    auto const found = peers_by_node_.find(node);
+    return found == peers_by_node_.end() ? nullptr : found->second.cell;
 }
 
-Cell& Peers::way_to(NodeId node)
+Cell& Peers::cell_for(NodeId node)
 {
     LockGuard const guard(lock_);
-    Way& way = ways_[node];
-    if (way.cell == nullptr) {
+    PeerEntry& target = peers_by_node_[node];
+    if (target.cell == nullptr) {
         Cell& cell = open_cell(runtime_.allocate_unused_cell(runtime_.new_number()));
         cell.owner.store(Owner::peer, std::memory_order_relaxed);
-        way.cell = &cell;
-        way.references = std::make_unique<PeerReferences>(*this, cell);
-        cell.body = new Peer(cell, *this, node, *way.references);
+        target.cell = &cell;
+        target.references = std::make_unique<PeerReferences>(*this, cell);
+        cell.body = new Peer(cell, *this, node, *target.references);
         runtime_.ready(cell);
     }
-    return *way.cell;
+    return *target.cell;
 }
 
-Cell* Peers::way_to_named(NodeId node)
+Cell* Peers::cell_for_named(NodeId node)
 {
-    constexpr std::size_t most_unknown = 1'024;
+    constexpr std::size_t max_unknown_nodes = 1'024;
     {
         LockGuard const guard(lock_);
-        if (!ways_.contains(node) && named_++ >= most_unknown) {
+        if (!peers_by_node_.contains(node) && named_++ >= max_unknown_nodes) {
             return nullptr;
         }
     }
-    return &way_to(node);
+    return &cell_for(node);
 }
 
 std::map<NodeId, Peer const*> Peers::all()
 {
     LockGuard const guard(lock_);
     std::map<NodeId, Peer const*> peers;
-    for (auto const& [node, way] : ways_) {
-        peers.emplace(node, static_cast<Peer const*>(way.cell->body));
+    for (auto const& [node, target] : peers_by_node_) {
+        peers.emplace(node, static_cast<Peer const*>(target.cell->body));
     }
     return peers;
 }
@@ -114,57 +115,58 @@ NodeId Peers::home_of(Address actor) noexcept
 
 void Peers::joined(NodeId node, std::string const& address)
 {
-    post_to_peer(way_to(node), [address](Peer& peer) { peer.joined(address); });
+    post_to_peer(cell_for(node), [address](Peer& peer) { peer.joined(address); });
 }
 
 void Peers::lost(NodeId node)
 {
-    post_to_peer(way_to(node), [](Peer& peer) { peer.lost(); });
+    post_to_peer(cell_for(node), [](Peer& peer) { peer.lost(); });
 }
 
 void Peers::accept(std::unique_ptr<Stream> stream)
 {
-    constexpr std::size_t most_strangers = 256;
-    if (strangers_.size() == most_strangers) {
-        rejections_.add(Rejected::stranger, "a connection is closed: it has not said hello");
-        strangers_.erase(strangers_.begin());
+    constexpr std::size_t max_unauthenticated = 256;
+    if (unauthenticated_.size() == max_unauthenticated) {
+        rejections_.add(Rejected::unauthenticated, "a connection is closed: it has not said hello");
+        unauthenticated_.erase(unauthenticated_.begin());
     }
-    auto const greeting = std::make_shared<Greeting>(Greeting{new_number()});
-    Stream& accepted = *(strangers_[greeting->number] = std::move(stream));
-    close_when_silent(greeting);
-    accepted.read([this, greeting](std::string_view piece) { greet(*greeting, piece); });
+    auto const handshake = std::make_shared<Handshake>(Handshake{new_number()});
+    Stream& accepted = *(unauthenticated_[handshake->number] = std::move(stream));
+    close_when_silent(handshake);
+    accepted.read([this, handshake](std::string_view piece) { read_handshake(*handshake, piece); });
 }
 
 // Nothing else would tell that the machine at its other end has gone.
-void Peers::close_when_silent(std::weak_ptr<Greeting> open)
+void Peers::close_when_silent(std::weak_ptr<Handshake> open)
 {
     net_.after(10'000, [this, open] {
-        if (auto const greeting = open.lock();
-            greeting && std::exchange(greeting->has_probed, false)) {
+        if (auto const handshake = open.lock();
+            handshake && std::exchange(handshake->has_probed, false)) {
             close_when_silent(open);
-        } else if (greeting) {
-            strangers_.erase(greeting->number);
-            probers_.erase(greeting->number);
+        } else if (handshake) {
+            unauthenticated_.erase(handshake->number);
+            probers_.erase(handshake->number);
         }
     });
 }
 
-bool Peers::is_welcome(Option<Hello> const& hello)
+bool Peers::validate_hello(Option<Hello> const& hello)
 {
     auto const refuse = [this](Rejected what, std::string const& reason) {
         rejections_.add(what, "a connection is refused: " + reason);
         return false;
     };
     if (hello.is_none()) {
-        return refuse(Rejected::stranger,
+        return refuse(Rejected::unauthenticated,
                       "it does not come from a Janus node, or only that one has --tls");
     }
     if (std::string const conflict = version_conflict(*hello); !conflict.empty()) {
-        return refuse(Rejected::stranger, conflict);
+        return refuse(Rejected::unauthenticated, conflict);
     }
     if (hello->cluster.view() != cluster_) {
-        return refuse(Rejected::stranger, "it belongs to the cluster '" + hello->cluster.to_std() +
-                                              "', this node to '" + cluster_ + "'");
+        return refuse(Rejected::unauthenticated, "it belongs to the cluster '" +
+                                                     hello->cluster.to_std() + "', this node to '" +
+                                                     cluster_ + "'");
     }
     if (hello->node == self()) {
         return refuse(Rejected::itself, "it comes from this node itself; another member is listed "
@@ -175,56 +177,56 @@ bool Peers::is_welcome(Option<Hello> const& hello)
     }
     // It is by its probes that a newcomer becomes known.
     return hello->probes || known(hello->node) != nullptr ||
-           refuse(Rejected::stranger, "it comes from no member");
+           refuse(Rejected::unauthenticated, "it comes from no member");
 }
 
-void Peers::answer_probes(Greeting& greeting, bool has_ended)
+void Peers::reply_to_probes(Handshake& handshake, bool has_ended)
 {
-    greeting.reader.allow(FrameReader::most_of_probe);
+    handshake.reader.allow(FrameReader::max_probe_frame);
     std::string answers;
-    while (std::optional<Frame> const frame = greeting.reader.next()) {
+    while (std::optional<Frame> const frame = handshake.reader.next()) {
         if (Option<ProbeFrame> const probe = frame->as<ProbeFrame>()) {
-            greeting.has_probed = true;
-            answers += to_frame(answer_probe(*greeting.prober, *probe));
+            handshake.has_probed = true;
+            answers += to_frame(reply_to_probe(*handshake.prober, *probe));
         }
     }
-    if (has_ended || greeting.reader.failed()) {
-        probers_.erase(greeting.number);
+    if (has_ended || handshake.reader.failed()) {
+        probers_.erase(handshake.number);
     } else {
-        probers_.at(greeting.number)->write(answers);
+        probers_.at(handshake.number)->write(answers);
     }
 }
 
-void Peers::greet(Greeting& greeting, std::string_view piece)
+void Peers::read_handshake(Handshake& handshake, std::string_view piece)
 {
-    if (greeting.peer != nullptr) {
-        post_to_peer(*greeting.peer, [number = greeting.number, bytes = std::string(piece)](
-                                         Peer& peer) { peer.read(number, bytes); });
+    if (handshake.peer != nullptr) {
+        post_to_peer(*handshake.peer, [number = handshake.number, bytes = std::string(piece)](
+                                          Peer& peer) { peer.read(number, bytes); });
         return;
     }
-    greeting.reader.add(piece);
-    if (greeting.prober) {
-        return answer_probes(greeting, piece.empty());
+    handshake.reader.add(piece);
+    if (handshake.prober) {
+        return reply_to_probes(handshake, piece.empty());
     }
-    std::optional<Frame> const first = greeting.reader.next();
-    if (!first && !greeting.reader.failed() && !piece.empty()) {
+    std::optional<Frame> const first = handshake.reader.next();
+    if (!first && !handshake.reader.failed() && !piece.empty()) {
         return;
     }
     auto const accepted = std::make_shared<std::unique_ptr<Stream>>(
-        std::move(strangers_.extract(greeting.number).mapped()));
+        std::move(unauthenticated_.extract(handshake.number).mapped()));
     Option<Hello> const hello = first ? first->as<Hello>() : Option<Hello>();
     // A connection may end at any time, which is nobody's fault.
-    if (piece.empty() || !is_welcome(hello)) {
+    if (piece.empty() || !validate_hello(hello)) {
         return;
     }
     if (hello->probes) {
-        greeting.prober = hello->node;
-        probers_[greeting.number] = std::move(*accepted);
-        return answer_probes(greeting, false);
+        handshake.prober = hello->node;
+        probers_[handshake.number] = std::move(*accepted);
+        return reply_to_probes(handshake, false);
     }
-    greeting.peer = known(hello->node);
-    post_to_peer(*greeting.peer, [accepted, number = greeting.number, hello = *hello,
-                                  rest = greeting.reader.rest()](Peer& peer) {
+    handshake.peer = known(hello->node);
+    post_to_peer(*handshake.peer, [accepted, number = handshake.number, hello = *hello,
+                                   rest = handshake.reader.rest()](Peer& peer) {
         peer.accepted(std::move(*accepted), number, hello);
         if (!rest.empty()) { // which would be the end of the stream
             peer.read(number, rest);

@@ -41,15 +41,15 @@ public:
     void joined(NodeId node, std::string const& address);
     // It will never come back: who waits for it is told.
     void lost(NodeId node);
-    std::function<ProbeFrame(NodeId asker, ProbeFrame const&)> answer_probe;
+    std::function<ProbeFrame(NodeId asker, ProbeFrame const&)> reply_to_probe;
 
     // Behind the messages to that cell of a grain on another node.
     void tell(Address grain, GrainNote note);
     void send_timer(Address grain, SuspendedTimer timer);
     // See GrainDirectory::inherit.
-    void bequeath(Address grain, OwnedEnvelope message);
+    void transfer_message(Address grain, OwnedEnvelope message);
     // Until the node that this cell leads to has all that was sent to it so far, or is lost.
-    void keep_until_confirmed(Cell& way, std::shared_ptr<void const> token);
+    void keep_until_acked(Cell& target, std::shared_ptr<void const> token);
 
     NodeId self() const noexcept { return self_.load(); }
     std::string const& cluster() const noexcept { return cluster_; }
@@ -57,9 +57,9 @@ public:
     Net& net() const noexcept { return net_; }
     ExportedActors& exported() noexcept { return exported_; }
     // The way to its actors; one that was never a member counts as lost.
-    Cell& way_to(NodeId node);
+    Cell& cell_for(NodeId node);
     // The same for a node that a message names; null once too many were named that never joined.
-    Cell* way_to_named(NodeId node);
+    Cell* cell_for_named(NodeId node);
     NodeId home_of(Address actor) noexcept;
     Rejections& rejections() noexcept { return rejections_; }
     // For simulations, between turns.
@@ -71,14 +71,14 @@ public:
     }
 
 private:
-    struct Greeting;
+    struct Handshake;
 
     void accept(std::unique_ptr<Stream> stream);
-    void close_when_silent(std::weak_ptr<Greeting> open);
-    void greet(Greeting& greeting, std::string_view piece);
+    void close_when_silent(std::weak_ptr<Handshake> open);
+    void read_handshake(Handshake& handshake, std::string_view piece);
     // False, with the reason in the log, if it is not.
-    bool is_welcome(Option<Hello> const& hello);
-    void answer_probes(Greeting& greeting, bool has_ended);
+    bool validate_hello(Option<Hello> const& hello);
+    void reply_to_probes(Handshake& handshake, bool has_ended);
     // Null if it was never heard of.
     Cell* known(NodeId node);
 
@@ -89,17 +89,17 @@ private:
     ExportedActors exported_;
     Rejections rejections_;
     // Accepted, without a hello yet; on the network's thread only.
-    std::map<std::uint64_t, std::unique_ptr<Stream>> strangers_;
+    std::map<std::uint64_t, std::unique_ptr<Stream>> unauthenticated_;
     std::map<std::uint64_t, std::unique_ptr<Stream>> probers_; // of those, the ones for probes
     std::atomic<std::uint64_t> next_number_{1};
     Lock lock_;
-    struct Way {
+    struct PeerEntry {
         Cell* cell = nullptr;
         std::unique_ptr<PeerReferences> references{};
     };
-    std::map<NodeId, Way> ways_;
-    std::vector<std::map<NodeId, Way>> former_ways_; // references still lead there
-    std::size_t named_ = 0;                          // ways that only a message has made
+    std::map<NodeId, PeerEntry> peers_by_node_;
+    std::vector<std::map<NodeId, PeerEntry>> former_peers_; // references still lead there
+    std::size_t named_ = 0;                                 // ways that only a message has made
 };
 
 } // namespace janus::detail

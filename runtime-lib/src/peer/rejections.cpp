@@ -6,15 +6,15 @@ namespace janus::detail {
 
 void Rejections::add(Rejected what, std::string line)
 {
-    constexpr std::size_t longest_line = 300;
-    constexpr std::size_t most_lines = 64; // of one kind
-    line.resize(std::min(line.size(), longest_line));
+    constexpr std::size_t max_line_length = 300;
+    constexpr std::size_t max_lines = 64; // of one kind
+    line.resize(std::min(line.size(), max_line_length));
     std::replace_if(
         line.begin(), line.end(), [](unsigned char letter) { return letter < ' '; }, '?');
     LockGuard const guard(lock_);
     Kind& kind = kinds_[static_cast<std::size_t>(what)];
     ++kind.count;
-    if (kind.logged.size() < most_lines && kind.logged.insert(line).second) {
+    if (kind.logged.size() < max_lines && kind.logged.insert(line).second) {
         log_.write(LogLevel::warning, line);
     }
 }

@@ -6,7 +6,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::int64_t longest_chain = 64; // a longer cycle ends by its time-out
+constexpr std::int64_t max_chain_length = 64; // a longer cycle ends by its time-out
 
 // It has a waiter only on that one's own node, where a request to it will end up.
 struct RemoteLink final : AnswerSlot {
@@ -23,7 +23,7 @@ List<ActorName> export_callers(AnswerSlot const& request, ReferenceTable& table)
 {
     List<ActorName> callers;
     for (AnswerSlot const* link = &request;
-         link != nullptr && !link->is_answered() && callers.len() < longest_chain;
+         link != nullptr && !link->is_answered() && callers.len() < max_chain_length;
          link = link->parent) {
         if (link->operations == &RemoteLink::own_operations) {
             callers.push(static_cast<RemoteLink const*>(link)->name);
@@ -41,7 +41,7 @@ List<ActorName> export_callers(AnswerSlot const& request, ReferenceTable& table)
 
 void import_callers(AnswerSlot& request, List<ActorName> const& callers, ReferenceTable& table)
 {
-    for (std::int64_t i = std::min(callers.len(), longest_chain); i-- > 0;) {
+    for (std::int64_t i = std::min(callers.len(), max_chain_length); i-- > 0;) {
         auto* const link = new RemoteLink(callers[i]);
         if (link->name.node == table.this_node()) {
             Address const caller = table.import_actor(link->name, {});

@@ -8,7 +8,7 @@ namespace janus::detail {
 namespace {
 
 // For a move that nobody has asked for.
-bool moves_unnoticed(GrainActivation const& grain)
+bool can_migrate_transparently(GrainActivation const& grain)
 {
     Extras const& extras = *grain.cell().extras;
     return grain.type().can_move && !(grain.is_awake() && grain.type().has_transient) &&
@@ -24,39 +24,41 @@ void Balancer::each_second()
     if (!placement_.lease.is_held() || placement_.is_draining || placement_.host.is_stopping()) {
         return;
     }
-    auto const roster = placement_.roster();
-    if (++seconds_ % 10 == 0 && !roster->settings.is_frozen) {
-        fill_another(*roster);
+    auto const membership = placement_.membership();
+    if (++seconds_ % 10 == 0 && !membership->settings.is_rebalancing_paused) {
+        rebalance(*membership);
     }
 }
 
 void Balancer::drain(std::function<void(bool is_empty)> report)
 {
-    constexpr long most_moves = 256;                         // as many as share a transaction
-    bool const has_moves = placement_.moves.use_count() > 1; // first: one may end as a host
+    constexpr long max_migrations = 256; // as many as share a transaction
+    bool const has_migrations =
+        placement_.migrations.use_count() > 1; // first: one may end as a host
     auto counts = placement_.counts();
     bool const has_more = std::ranges::any_of(program_grain_types(), [&](GrainType const* type) {
         return counts[type->name] != 0 && placement_.has_another(*type);
     });
-    report(!has_more && !has_moves && placement_.moves.use_count() == 1 &&
+    report(!has_more && !has_migrations && placement_.migrations.use_count() == 1 &&
            !placement_.is_relaying());
-    auto const room =
-        static_cast<std::size_t>(std::max(most_moves - placement_.moves.use_count(), 0L));
-    for (Address const grain : placement_.hosted(cursor_, has_more ? room : 0)) {
-        post_to_route(grain, [&placement = placement_, token = placement_.moves](Route& route) {
-            route.begin({placement.choose_another(route.grain().type()), "drain", token});
-        });
+    auto const free_slots =
+        static_cast<std::size_t>(std::max(max_migrations - placement_.migrations.use_count(), 0L));
+    for (Address const grain : placement_.hosted(cursor_, has_more ? free_slots : 0)) {
+        post_to_route(
+            grain, [&placement = placement_, token = placement_.migrations](Route& route) {
+                route.begin({placement.choose_another(route.grain().type()), "drain", token});
+            });
     }
     placement_.peers.net().after(5, [this, report] { drain(report); });
 }
 
 // By 2 % of this node's grains, until the other has 80 % of the mean.
-void Balancer::fill_another(Roster const& roster)
+void Balancer::rebalance(MembershipView const& membership)
 {
     auto loads = placement_.loads();
     std::int64_t const own = loads[placement_.lease.holder()];
     std::erase_if(loads, [&](auto const& load) {
-        return !roster.is_active(load.first) || roster.find(load.first)->is_draining;
+        return !membership.is_active(load.first) || membership.find(load.first)->is_draining;
     });
     std::int64_t sum = 0;
     for (auto const& [node, load] : loads) {
@@ -70,7 +72,7 @@ void Balancer::fill_another(Roster const& roster)
         for (Address const grain :
              placement_.hosted(cursor_, static_cast<std::size_t>(own / 50 + 1))) {
             post_to_route(grain, [target = node](Route& route) {
-                if (moves_unnoticed(route.grain())) {
+                if (can_migrate_transparently(route.grain())) {
                     route.begin({target, "fill"});
                 }
             });
@@ -78,10 +80,10 @@ void Balancer::fill_another(Roster const& roster)
     }
 }
 
-void Balancer::obey(ClusterSettings const& settings)
+void Balancer::handle_command(ClusterSettings const& settings)
 {
     auto const& [number, type, key, target] = settings.move;
-    if (std::exchange(obeyed_, number) != number && placement_.lease.is_held() &&
+    if (std::exchange(last_request_, number) != number && placement_.lease.is_held() &&
         target == placement_.lease.holder()) {
         Address const grain = placement_.host.find(type.view(), std::string(key.view()), {});
         post_to_route(grain, [to = target](Route& route) {

@@ -15,16 +15,16 @@ public:
     // know of the drain yet may still give one to this node.
     void drain(std::function<void(bool is_empty)> report);
     // The move that an operator has asked for, once.
-    void obey(ClusterSettings const& settings);
+    void handle_command(ClusterSettings const& settings);
 
 private:
     void each_second();
-    void fill_another(Roster const& roster);
+    void rebalance(MembershipView const& membership);
 
     Placement& placement_;
     std::uint32_t cursor_ = 0;
     std::uint64_t seconds_ = 0;
-    std::uint64_t obeyed_ = 0;
+    std::uint64_t last_request_ = 0;
 };
 
 } // namespace janus::detail

@@ -4,7 +4,8 @@
 
 namespace janus::detail {
 
-Barrier::Barrier(RouteContext& context, Move const& move, std::vector<Address> const& receivers)
+Barrier::Barrier(RouteContext& context, Migration const& move,
+                 std::vector<Address> const& receivers)
     : context_(context), hold_{move.target, context.placement.peers.new_number()},
       begun_(move.begun)
 {
@@ -13,16 +14,16 @@ Barrier::Barrier(RouteContext& context, Move const& move, std::vector<Address> c
     tokens_ = token;
     for (Address const receiver : receivers) {
         if (is_elsewhere(receiver)) {
-            context_.placement.peers.keep_until_confirmed(*receiver.cell, token);
+            context_.placement.peers.keep_until_acked(*receiver.cell, token);
         } else {
             post_to_route(receiver, [token](Route& route) { route.follow(token); });
         }
     }
 }
 
-void Barrier::take_answer(GrainNote const& note)
+void Barrier::on_reply(GrainNote const& note)
 {
-    is_held_ = is_held_ || hold_ == Ticket{note.from, note.ticket};
+    is_held_ = is_held_ || hold_ == SubscriptionId{note.from, note.ticket};
 }
 
 bool Barrier::tries_to_end()

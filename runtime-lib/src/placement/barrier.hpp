@@ -15,12 +15,15 @@ public:
     using Token = std::shared_ptr<void const>;
 
     // Once the grain sleeps.
-    Barrier(RouteContext& context, Move const& move, std::vector<Address> const& receivers);
+    Barrier(RouteContext& context, Migration const& move, std::vector<Address> const& receivers);
 
     // And not of an earlier one, which has failed.
-    bool is_of(Move const& move) const { return move.begun == begun_ && move.target == hold_.node; }
+    bool is_of(Migration const& move) const
+    {
+        return move.begun == begun_ && move.target == hold_.node;
+    }
     // The next host's `holding`.
-    void take_answer(GrainNote const& note);
+    void on_reply(GrainNote const& note);
     // The row may be given away.
     bool is_held() const { return is_held_; }
     // True: the next host has been told to go on.
@@ -28,10 +31,11 @@ public:
 
 private:
     RouteContext& context_;
-    Ticket const hold_;
+    SubscriptionId const hold_;
     std::int64_t const begun_;
     std::int64_t const limit_ = context_.now() + RecentReceivers::longest_way;
-    std::shared_ptr<void const> const move_ = context_.placement.moves; // a drain waits for it
+    std::shared_ptr<void const> const migration_ =
+        context_.placement.migrations; // a drain waits for it
     std::weak_ptr<void const> tokens_;
     bool is_held_ = false;
 };

@@ -11,11 +11,11 @@ namespace {
 
 // The host of a renamed grain owns its older rows too, so that no node with the former program
 // wakes it a second time. It takes them from a former host, but not from such a node.
-void claim_older_name(Store& store, std::shared_ptr<Roster const> roster, StoreKey const& key,
-                      Store::Loaded done)
+void claim_former_name(Store& store, std::shared_ptr<MembershipView const> membership,
+                       StoreKey const& key, Store::Loaded done)
 {
     store.locate(key, [=, &store](LoadResult found) {
-        Member const* const owner = roster->find(found.row.owner);
+        Member const* const owner = membership->find(found.row.owner);
         if (found.status != StoreStatus::done || found.row.owner == store.owner()) {
             return done(std::move(found));
         }
@@ -26,7 +26,7 @@ void claim_older_name(Store& store, std::shared_ptr<Roster const> roster, StoreK
                     [=, &store](LoadResult taken) {
                         taken.status == StoreStatus::conflict ||
                                 taken.status == StoreStatus::unknown
-                            ? claim_older_name(store, roster, key, done)
+                            ? claim_former_name(store, membership, key, done)
                             : done(std::move(taken));
                     });
     });
@@ -34,10 +34,10 @@ void claim_older_name(Store& store, std::shared_ptr<Roster const> roster, StoreK
 
 } // namespace
 
-Hosting::Hosting(RouteContext& context, LoadResult found, bool has_inherited)
+Hosting::Hosting(RouteContext& context, LoadResult found, bool has_transferred_messages)
     : context_(context), address_(address_of(context.cell)), type_(context.grain.type()),
       epoch_(found.row.epoch), row_(std::make_unique<LoadResult>(std::move(found))),
-      has_granted_(has_inherited)
+      has_granted_(has_transferred_messages)
 {
     context_.placement.add_hosted(address_, type_);
 }
@@ -51,7 +51,7 @@ void Hosting::load(StoreKey key, Store::Loaded done)
 {
     Store& store = context_.placement.host.store();
     if (key.type != type_.name) {
-        return claim_older_name(store, context_.placement.roster(), key, std::move(done));
+        return claim_former_name(store, context_.placement.membership(), key, std::move(done));
     }
     if (row_ != nullptr) {
         return done(std::move(*std::exchange(row_, nullptr)));
@@ -65,29 +65,29 @@ void Hosting::load(StoreKey key, Store::Loaded done)
     });
 }
 
-void Hosting::grant(Ticket ticket)
+void Hosting::grant(SubscriptionId ticket)
 {
-    forget_lost_holders(); // they would pile up
+    forget_lost_subscribers(); // they would pile up
     has_granted_ = true;
-    holders_.push_back({ticket});
+    subscribers_.push_back({ticket});
     context_.tell(ticket, {GrainNote::granted});
 }
 
-void Hosting::take_back(Ticket ticket)
+void Hosting::unsubscribe(SubscriptionId ticket)
 {
-    std::erase_if(holders_, [&](Holder const& holder) { return holder.ticket == ticket; });
+    std::erase_if(subscribers_, [&](Subscriber const& holder) { return holder.ticket == ticket; });
 }
 
-void Hosting::add_watcher(Ticket ticket)
+void Hosting::add_watcher(SubscriptionId ticket)
 {
-    for (Holder& holder : holders_) {
+    for (Subscriber& holder : subscribers_) {
         holder.watches = holder.watches || holder.ticket == ticket;
     }
 }
 
 void Hosting::ended(ExitReason const& reason)
 {
-    for (Holder& holder : holders_) {
+    for (Subscriber& holder : subscribers_) {
         if (std::exchange(holder.watches, false)) {
             context_.tell(holder.ticket, {.kind = GrainNote::ended, .reason = reason});
         }
@@ -96,135 +96,138 @@ void Hosting::ended(ExitReason const& reason)
 
 void Hosting::recall()
 {
-    for (Holder const& holder : holders_) {
+    for (Subscriber const& holder : subscribers_) {
         context_.tell(holder.ticket, {GrainNote::recall});
     }
 }
 
-void Hosting::recall_once()
+void Hosting::revoke_once()
 {
-    if (!std::exchange(has_recalled_for_good_, true)) {
+    if (!std::exchange(has_revoked_permanently_, true)) {
         recall();
     }
 }
 
-void Hosting::forget_lost_holders()
+void Hosting::forget_lost_subscribers()
 {
-    std::erase_if(holders_, [this](Holder const& holder) {
+    std::erase_if(subscribers_, [this](Subscriber const& holder) {
         return is_node_lost(context_.on(holder.ticket.node));
     });
 }
 
-bool Hosting::has_holders()
+bool Hosting::has_subscribers()
 {
-    forget_lost_holders();
-    return !holders_.empty();
+    forget_lost_subscribers();
+    return !subscribers_.empty();
 }
 
 void Hosting::keep_mailbox_ahead()
 {
     has_granted_ = true;
-    if (move_ && stage_ == Stage::working_off) {
+    if (migration_ && stage_ == Stage::processing_backlog) {
         absorb(context_.cell);
     }
 }
 
-void Hosting::begin(Move move)
+void Hosting::begin(Migration move)
 {
-    if (move_ || move.target == 0 || move.target == context_.self) {
+    if (migration_ || move.target == 0 || move.target == context_.self) {
         return;
     }
-    move_ = std::move(move);
-    move_->epoch = epoch_;
-    move_->begun = context_.runtime.elapsed_nanoseconds();
-    stage_ = Stage::recalling;
-    shipment_ = Shipment::none;
+    migration_ = std::move(move);
+    migration_->epoch = epoch_;
+    migration_->begun = context_.runtime.elapsed_nanoseconds();
+    stage_ = Stage::revoking;
+    transfer_state_ = TransferState::none;
     offer_ = {};
     progress_ = context_.now();
     recall();
 }
 
-void Hosting::watch_move()
+void Hosting::check_migration_timeout()
 {
-    if (!move_ || is_leaving()) {
+    if (!migration_ || is_leaving()) {
         return;
     }
     if (context_.now() - progress_ < 1'000) {
         return context_.wake_within(RouteContext::soon);
     }
-    give_up("busy");
+    abort_migration("busy");
 }
 
-void Hosting::give_up(std::string_view outcome)
+void Hosting::abort_migration(std::string_view outcome)
 {
-    context_.runtime.metrics.moves.increment(move_->reason, outcome);
-    move_.reset();
-    stage_ = Stage::recalling;
+    context_.runtime.metrics.migrations.increment(migration_->reason, outcome);
+    migration_.reset();
+    stage_ = Stage::revoking;
 }
 
 // Passed on like this node's own, the messages of other nodes could be overtaken.
 bool Hosting::stays_for_lost_target()
 {
-    if (shipment_ != Shipment::accepted || !is_node_lost(context_.on(move_->target))) {
+    if (transfer_state_ != TransferState::accepted ||
+        !is_node_lost(context_.on(migration_->target))) {
         return false;
     }
-    give_up("failed");
+    abort_migration("failed");
     return true;
 }
 
 bool Hosting::must_leave()
 {
-    if (!move_ || is_leaving()) {
+    if (!migration_ || is_leaving()) {
         return is_leaving();
     }
-    if (stage_ == Stage::recalling) {
-        if (has_holders() && !context_.runtime.strikes(Faults::Site::bug_leaves_early)) {
+    if (stage_ == Stage::revoking) {
+        if (has_subscribers() && !context_.runtime.strikes(Faults::Site::bug_leaves_early)) {
             return false;
         }
         // What comes after this is from this node, and can follow the grain.
         absorb(context_.cell);
-        stage_ = Stage::working_off;
+        stage_ = Stage::processing_backlog;
     }
     progress_ = context_.now();
-    constexpr std::int64_t patience = 250'000'000; // nanoseconds
+    constexpr std::int64_t grace_period = 250'000'000; // nanoseconds
     if (context_.cell.queue == nullptr || !has_granted_ ||
-        (shipment_ == Shipment::accepted && !is_node_lost(context_.on(offer_.node)))) {
+        (transfer_state_ == TransferState::accepted && !is_node_lost(context_.on(offer_.node)))) {
         stage_ = Stage::leaving;
-        move_->was_awake = context_.grain.is_awake();
-    } else if (shipment_ == Shipment::none &&
-               (context_.runtime.elapsed_nanoseconds() - move_->begun > patience ||
+        migration_->was_awake = context_.grain.is_awake();
+    } else if (transfer_state_ == TransferState::none &&
+               (context_.runtime.elapsed_nanoseconds() - migration_->begun > grace_period ||
                 context_.runtime.strikes(Faults::Site::mailbox_is_long))) {
-        shipment_ = Shipment::offered;
-        offer_ = {move_->target, context_.placement.peers.new_number()};
+        transfer_state_ = TransferState::offered;
+        offer_ = {migration_->target, context_.placement.peers.new_number()};
         context_.tell(offer_, {.kind = GrainNote::offer, .epoch = epoch_});
     }
     return is_leaving();
 }
 
-void Hosting::take_answer(GrainNote const& note)
+void Hosting::on_reply(GrainNote const& note)
 {
-    if (offer_ == Ticket{note.from, note.ticket}) {
-        shipment_ = note.kind == GrainNote::accept ? Shipment::accepted : Shipment::arrived;
+    if (offer_ == SubscriptionId{note.from, note.ticket}) {
+        transfer_state_ =
+            note.kind == GrainNote::accept ? TransferState::accepted : TransferState::arrived;
     }
 }
 
-bool Hosting::ship_mailbox()
+bool Hosting::transfer_mailbox()
 {
-    Address const target = context_.on(move_->target);
-    if (Cell& cell = context_.cell; shipment_ == Shipment::accepted && !is_node_lost(target)) {
+    Address const target = context_.on(migration_->target);
+    if (Cell& cell = context_.cell;
+        transfer_state_ == TransferState::accepted && !is_node_lost(target)) {
         while (cell.queue != nullptr && has_message(cell)) {
             OwnedEnvelope message(std::exchange(cell.queue, cell.queue->next));
             count_out(cell, *message);
             if (AnswerSlot* const request = request_slot(message->slot)) {
                 context_.placement.relay(*request);
             }
-            context_.placement.peers.bequeath(target, std::move(message));
+            context_.placement.peers.transfer_message(target, std::move(message));
         }
         context_.tell(offer_, {GrainNote::shipped});
-        shipment_ = Shipment::sent;
-        move_->has_shipped = true;
+        transfer_state_ = TransferState::sent;
+        migration_->has_transferred_mailbox = true;
     }
-    if (shipment_ != Shipment::sent || is_node_lost(target)) {
+    if (transfer_state_ != TransferState::sent || is_node_lost(target)) {
         return true;
     }
     context_.wake_within(RouteContext::soon);

@@ -10,20 +10,20 @@
 
 namespace janus::detail {
 
-struct Move {
+struct Migration {
     NodeId target = 0;
     std::string_view reason;             // for metrics
     std::shared_ptr<void const> token{}; // its holders are the moves under way
     std::int64_t begun = 0;              // nanoseconds
     std::uint64_t epoch = 0;             // of the row
     bool was_awake = false;
-    bool has_shipped = false; // its mailbox
+    bool has_transferred_mailbox = false; // its mailbox
 };
 
 class Hosting {
 public:
-    // `has_inherited`: the mailbox has messages of other nodes already.
-    Hosting(RouteContext& context, LoadResult found, bool has_inherited);
+    // `has_transferred_messages`: the mailbox has messages of other nodes already.
+    Hosting(RouteContext& context, LoadResult found, bool has_transferred_messages);
     ~Hosting();
     Hosting(Hosting const&) = delete;
     Hosting& operator=(Hosting const&) = delete;
@@ -36,42 +36,42 @@ public:
     // The row has turned out to name another node.
     bool is_lost() const { return is_lost_->load(std::memory_order_acquire); }
 
-    void grant(Ticket ticket);
-    void take_back(Ticket ticket);
-    void add_watcher(Ticket ticket);
+    void grant(SubscriptionId ticket);
+    void unsubscribe(SubscriptionId ticket);
+    void add_watcher(SubscriptionId ticket);
     void recall();
-    void recall_once();
-    bool has_holders();
+    void revoke_once();
+    bool has_subscribers();
     // What is in the mailbox now is handled or shipped before any move, as that of other nodes is.
     void keep_mailbox_ahead();
 
     // Unless another is under way.
-    void begin(Move move);
+    void begin(Migration move);
     // Gives it up if it has not got on for a second: the grain may wait for who waits for it.
-    void watch_move();
+    void check_migration_timeout();
     // Once the grain sleeps. True: the move is given up, for nobody can take the mailbox over.
     bool stays_for_lost_target();
-    std::optional<Move> const& move() const { return move_; }
+    std::optional<Migration> const& move() const { return migration_; }
     bool is_leaving() const { return stage_ == Stage::leaving; }
 
     // Once it has left: false until the target has what is left in the mailbox.
-    bool ship_mailbox();
+    bool transfer_mailbox();
     // The target's `accept` or `arrived`.
-    void take_answer(GrainNote const& note);
+    void on_reply(GrainNote const& note);
 
     // The messages of the timers that on_activate has set, and will set on the next node too.
     std::vector<std::string_view> renewed_timers;
 
 private:
-    enum class Stage : std::uint8_t { recalling, working_off, leaving };
-    enum class Shipment : std::uint8_t { none, offered, accepted, sent, arrived };
-    struct Holder {
-        Ticket ticket;
+    enum class Stage : std::uint8_t { revoking, processing_backlog, leaving };
+    enum class TransferState : std::uint8_t { none, offered, accepted, sent, arrived };
+    struct Subscriber {
+        SubscriptionId ticket;
         bool watches = false;
     };
 
-    void forget_lost_holders();
-    void give_up(std::string_view outcome); // the move
+    void forget_lost_subscribers();
+    void abort_migration(std::string_view outcome); // the move
 
     RouteContext& context_;
     Address const address_;
@@ -79,13 +79,13 @@ private:
     std::uint64_t const epoch_;
     std::unique_ptr<LoadResult> row_; // until the grain first wakes
     std::shared_ptr<std::atomic<bool>> const is_lost_ = std::make_shared<std::atomic<bool>>(false);
-    std::vector<Holder> holders_;
+    std::vector<Subscriber> subscribers_;
     bool has_granted_;
-    bool has_recalled_for_good_ = false;
-    std::optional<Move> move_;
-    Stage stage_ = Stage::recalling;
-    Shipment shipment_ = Shipment::none;
-    Ticket offer_;
+    bool has_revoked_permanently_ = false;
+    std::optional<Migration> migration_;
+    Stage stage_ = Stage::revoking;
+    TransferState transfer_state_ = TransferState::none;
+    SubscriptionId offer_;
     std::int64_t progress_ = 0; // when it last made some
 };
 

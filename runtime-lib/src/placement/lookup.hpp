@@ -16,23 +16,23 @@ public:
         : context_(context), begins_(context.now() + pause)
     {}
     // Begins by giving the row away.
-    Lookup(RouteContext& context, StoreClaim gift);
+    Lookup(RouteContext& context, StoreClaim transfer);
 
     Outcome advance();
     // Afterwards. The row has its bytes if it names this node.
-    LoadResult& result() { return answer_->result; }
+    LoadResult& result() { return pending_->result; }
 
 private:
-    struct Answer {
+    struct PendingResult {
         LoadResult result;
         std::atomic<bool> is_there{false};
     };
 
-    Store::Loaded expect_answer();
+    Store::Loaded expect_result();
 
     RouteContext& context_;
     std::int64_t const begins_ = 0;
-    std::shared_ptr<Answer> answer_;
+    std::shared_ptr<PendingResult> pending_;
 };
 
 } // namespace janus::detail

@@ -17,16 +17,16 @@ bool Placement::scans_reminders_of(GrainType const& type)
     return lease.is_held() && !nodes.empty() && nodes.front() == lease.holder();
 }
 
-std::shared_ptr<Roster const> Placement::roster()
+std::shared_ptr<MembershipView const> Placement::membership()
 {
     LockGuard const guard(lock_);
-    return roster_;
+    return membership_;
 }
 
-void Placement::set_roster(Roster roster)
+void Placement::set_membership(MembershipView membership)
 {
     LockGuard const guard(lock_);
-    roster_ = std::make_shared<Roster>(std::move(roster));
+    membership_ = std::make_shared<MembershipView>(std::move(membership));
 }
 
 std::map<NodeId, std::int64_t> Placement::loads()
@@ -46,7 +46,7 @@ std::vector<NodeId> Placement::candidates(GrainType const& type, std::uint32_t r
 {
     std::vector<NodeId> best;
     int best_rank = 0;
-    for (Member const& member : roster_->members) {
+    for (Member const& member : membership_->members) {
         std::uint32_t const known = member.revision_of(type.name);
         if (member.status != Member::active || known == 0 ||
             (is_move && (member.is_draining || member.id == lease.holder()))) {

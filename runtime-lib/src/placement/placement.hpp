@@ -7,7 +7,7 @@
 #include "grain/grain_host.hpp"
 #include "grain/grain_route.hpp"
 #include "membership/lease.hpp"
-#include "membership/roster.hpp"
+#include "membership/membership_view.hpp"
 #include "message/shared_request.hpp"
 #include "peer/peers.hpp"
 
@@ -22,8 +22,8 @@ public:
     std::unique_ptr<GrainRoute> open(GrainActivation& grain) override;
     bool scans_reminders_of(GrainType const& type) override;
 
-    std::shared_ptr<Roster const> roster();
-    void set_roster(Roster roster);
+    std::shared_ptr<MembershipView const> membership();
+    void set_membership(MembershipView membership);
     // How many grains each member hosts.
     std::map<NodeId, std::int64_t> loads();
     void set_loads(std::map<NodeId, std::int64_t> loads);
@@ -46,7 +46,8 @@ public:
     void relay(AnswerSlot& request);
     bool is_relaying();
 
-    std::shared_ptr<void const> const moves = std::make_shared<char>(); // a drain waits for holders
+    std::shared_ptr<void const> const migrations =
+        std::make_shared<char>(); // a drain waits for holders
     GrainHost& host;
     Peers& peers;
     Lease const& lease;
@@ -60,7 +61,7 @@ private:
     NodeId pick(std::vector<NodeId> const& nodes);
 
     Lock lock_;
-    std::shared_ptr<Roster const> roster_ = std::make_shared<Roster>();
+    std::shared_ptr<MembershipView const> membership_ = std::make_shared<MembershipView>();
     std::map<NodeId, std::int64_t> loads_;    // with the choices since they were reported
     std::map<std::uint32_t, Address> hosted_; // by generation
     std::map<std::string_view, std::int64_t> counts_;

@@ -24,14 +24,15 @@ bool Route::is_watched() const
 bool Route::is_needed(bool is_wanted) const
 {
     return has_message(context_.cell) || is_wanted || is_watched() ||
-           context_.cell.extras->stop_requested || !orders_.empty() || !askers_.empty() ||
-           !applicants_.empty() || inheritance_ || !tokens_.empty();
+           context_.cell.extras->stop_requested || !commands_.empty() || !waiters_.empty() ||
+           !pending_subscribers_.empty() || incoming_transfer_ || !tokens_.empty();
 }
 
 bool Route::is_settled() const
 {
-    return !lookup_ && !inheritance_ && !barrier_ && tokens_.empty() && applicants_.empty() &&
-           !(hosting_ && hosting_->move()) && (!subscription_ || subscription_->is_granted);
+    return !lookup_ && !incoming_transfer_ && !barrier_ && tokens_.empty() &&
+           pending_subscribers_.empty() && !(hosting_ && hosting_->move()) &&
+           (!subscription_ || subscription_->is_granted);
 }
 
 bool Route::is_lost() const
@@ -41,11 +42,11 @@ bool Route::is_lost() const
 
 bool Route::forget_all()
 {
-    inheritance_.reset();
+    incoming_transfer_.reset();
     if (hosting_) {
         // Their senders have gone on with the next host.
         context_.grain.refuse_messages(AskError{AskError::NodeLost{}});
-        if (context_.self == context_.placement.lease.holder() && hosting_->has_holders()) {
+        if (context_.self == context_.placement.lease.holder() && hosting_->has_subscribers()) {
             hosting_->recall();
             context_.wake_within(RouteContext::soon);
             return false;
@@ -54,9 +55,9 @@ bool Route::forget_all()
     } else if (subscription_) {
         lose_host();
     }
-    redirect_applicants(0);
+    redirect_pending_subscribers(0);
     lookup_.reset();
-    move_.reset();
+    migration_.reset();
     hint_ = 0;
     context_.self = context_.placement.lease.holder();
     return true;
@@ -81,7 +82,7 @@ GrainRoute::Place Route::locate(bool is_wanted)
             if (hosting_->stays_for_lost_target()) {
                 continue;
             }
-            if (!raise_barrier() || !hosting_->ship_mailbox() ||
+            if (!raise_barrier() || !hosting_->transfer_mailbox() ||
                 context_.runtime.strikes(Faults::Site::bug_stalls_move)) {
                 return Place::unknown;
             }
@@ -95,7 +96,7 @@ GrainRoute::Place Route::locate(bool is_wanted)
             lose_host();
         } else if (subscription_ && subscription_->is_granted) {
             return pass_on(is_wanted);
-        } else if (subscription_ && applicants_.empty()) {
+        } else if (subscription_ && pending_subscribers_.empty()) {
             context_.wake_within(RouteContext::soon);
             return Place::unknown;
         } else if (subscription_) { // others think that it is here
@@ -107,8 +108,8 @@ GrainRoute::Place Route::locate(bool is_wanted)
         } else {
             used_ = attempts_++ == 0 ? context_.now() : used_;
             NodeId const hint = std::exchange(hint_, 0);
-            if (attempts_ <= quick_attempts && hint != context_.self && applicants_.empty() &&
-                context_.placement.roster()->is_live(hint)) {
+            if (attempts_ <= quick_attempts && hint != context_.self &&
+                pending_subscribers_.empty() && context_.placement.membership()->is_live(hint)) {
                 subscribe(hint);
             } else {
                 lookup_.emplace(context_, attempts_ <= quick_attempts ? 0 : 2 * RouteContext::soon);
@@ -127,7 +128,7 @@ bool Route::let_go()
         return false;
     }
     bool const is_recent = context_.now() - used_ < RouteContext::much_later;
-    if (hosting_ ? hosting_->has_holders() || (is_pinned_ && is_recent)
+    if (hosting_ ? hosting_->has_subscribers() || (is_pinned_ && is_recent)
                  : subscription_ && is_recent) {
         context_.wake_within(RouteContext::much_later);
         return false;
@@ -142,17 +143,17 @@ bool Route::let_go()
 
 void Route::take(GrainNote const& note)
 {
-    Ticket const ticket{note.from, note.ticket};
+    SubscriptionId const ticket{note.from, note.ticket};
     bool const is_ours = subscription_ && subscription_->ticket == ticket;
     switch (note.kind) {
     case GrainNote::subscribe_if_hosted:
-        return hosting_ ? applicants_.push_back(ticket)
+        return hosting_ ? pending_subscribers_.push_back(ticket)
                         : context_.tell(ticket, {GrainNote::redirect});
     case GrainNote::subscribe:
-        return applicants_.push_back(ticket);
+        return pending_subscribers_.push_back(ticket);
     case GrainNote::release:
-        std::erase(applicants_, ticket);
-        return hosting_ ? hosting_->take_back(ticket) : void();
+        std::erase(pending_subscribers_, ticket);
+        return hosting_ ? hosting_->unsubscribe(ticket) : void();
     case GrainNote::watch:
         return hosting_ ? hosting_->add_watcher(ticket) : void();
     case GrainNote::granted:
@@ -160,7 +161,7 @@ void Route::take(GrainNote const& note)
             return context_.tell(ticket, {GrainNote::release});
         }
         subscription_->is_granted = true;
-        inheritance_.reset(); // the move was given up, or its node has died
+        incoming_transfer_.reset(); // the move was given up, or its node has died
         attempts_ = 0;
         return;
     case GrainNote::recall:
@@ -180,33 +181,33 @@ void Route::take(GrainNote const& note)
     case GrainNote::accept:
     case GrainNote::shipped:
     case GrainNote::arrived:
-        return take_shipment_note(note);
+        return on_transfer_message(note);
     case GrainNote::hold:
     case GrainNote::holding:
     case GrainNote::go_on:
-        return take_barrier_note(note);
+        return on_barrier_message(note);
     default:
-        return hosting_ && !is_held() ? obey(note) : orders_.push_back(note);
+        return hosting_ && !is_held() ? handle_command(note) : commands_.push_back(note);
     }
 }
 
 void Route::ended(ExitReason const& reason)
 {
-    hosting_ ? hosting_->ended(reason) : orders_.push_back({GrainNote::kill});
+    hosting_ ? hosting_->ended(reason) : commands_.push_back({GrainNote::kill});
 }
 
-void Route::redirect_applicants(NodeId host)
+void Route::redirect_pending_subscribers(NodeId host)
 {
-    for (Ticket const ticket : std::exchange(applicants_, {})) {
+    for (SubscriptionId const ticket : std::exchange(pending_subscribers_, {})) {
         context_.tell(ticket, {.kind = GrainNote::redirect, .node = host});
     }
 }
 
 // Not as an effect of the grain's turn, which may be waiting for the asker.
-void Route::answer_askers(NodeId host)
+void Route::reply_to_waiters(NodeId host)
 {
     EffectBuffer* const effects = std::exchange(current().effects, nullptr);
-    for (Reply<NodeId>& reply : std::exchange(askers_, {})) {
+    for (Reply<NodeId>& reply : std::exchange(waiters_, {})) {
         reply.send(host);
         is_pinned_ = true;
         used_ = context_.now();
@@ -224,22 +225,23 @@ bool Route::look_up()
     }
     LoadResult result = std::move(lookup_->result());
     lookup_.reset();
-    if (move_ && move_->has_shipped && context_.placement.roster()->is_active(move_->target)) {
+    if (migration_ && migration_->has_transferred_mailbox &&
+        context_.placement.membership()->is_active(migration_->target)) {
         // The grain must follow its mailbox.
         if (outcome == Lookup::Outcome::store_failed) {
             lookup_.emplace(context_, 2 * RouteContext::soon);
             return true;
         }
-        if (result.row.owner == context_.self && result.row.epoch == move_->epoch) {
-            lookup_.emplace(context_,
-                            StoreClaim{context_.key(), context_.self, move_->epoch, move_->target});
+        if (result.row.owner == context_.self && result.row.epoch == migration_->epoch) {
+            lookup_.emplace(context_, StoreClaim{context_.key(), context_.self, migration_->epoch,
+                                                 migration_->target});
             return true;
         }
     }
-    if (auto const move = std::move(move_)) {
+    if (auto const move = std::move(migration_)) {
         Metrics& metrics = context_.runtime.metrics;
-        metrics.moves.increment(move->reason,
-                                result.row.owner == move->target ? "moved" : "failed");
+        metrics.migrations.increment(move->reason,
+                                     result.row.owner == move->target ? "moved" : "failed");
         metrics.move_frozen.observe(
             nanoseconds(context_.runtime.elapsed_nanoseconds() - move->begun));
     }
@@ -267,18 +269,19 @@ bool Route::look_up()
 void Route::found(LoadResult result)
 {
     if (result.row.owner != context_.self) {
-        redirect_applicants(result.row.owner);
+        redirect_pending_subscribers(result.row.owner);
         return subscribe(result.row.owner);
     }
     attempts_ = 0;
     std::uint64_t const epoch = result.row.epoch;
-    hosting_ = std::make_unique<Hosting>(context_, std::move(result), inheritance_ != nullptr);
-    if (auto const inherited = std::move(inheritance_)) {
-        inherited->put_into_mailbox(epoch);
+    hosting_ =
+        std::make_unique<Hosting>(context_, std::move(result), incoming_transfer_ != nullptr);
+    if (auto const transferred = std::move(incoming_transfer_)) {
+        transferred->put_into_mailbox(epoch);
     }
     if (context_.placement.is_draining) {
-        begin(
-            {context_.placement.choose_another(grain().type()), "drain", context_.placement.moves});
+        begin({context_.placement.choose_another(grain().type()), "drain",
+               context_.placement.migrations});
     }
 }
 
@@ -287,31 +290,31 @@ void Route::store_failed(LoadResult const& result)
 {
     context_.runtime.metrics.store_errors.increment("lookup");
     context_.placement.host.store_trouble().begin(grain().text(), result.fault);
-    auto const roster = context_.placement.roster();
-    if (result.fault.of_row || context_.now() - used_ > roster->settings.patience) {
+    auto const membership = context_.placement.membership();
+    if (result.fault.of_row || context_.now() - used_ > membership->settings.grace_period) {
         return refuse(AskError{AskError::StorageFailed{false}});
     }
-    redirect_applicants(0);
+    redirect_pending_subscribers(0);
     std::vector<NodeId> others;
-    for (Member const& member : roster->members) {
+    for (Member const& member : membership->members) {
         if (member.status == Member::active && member.id != context_.self) {
             others.push_back(member.id);
         }
     }
-    if (!others.empty() && roster->is_active(context_.self)) {
+    if (!others.empty() && membership->is_active(context_.self)) {
         subscribe(others[attempts_ % others.size()], GrainNote::subscribe_if_hosted);
     }
 }
 
 void Route::refuse(AskError const& error)
 {
-    inheritance_.reset();
+    incoming_transfer_.reset();
     grain().refuse_messages(error);
     tell_watchers(context_.cell, ExitReason{ExitReason::error{error.name()}});
     context_.cell.extras->stop_requested = false;
-    redirect_applicants(0);
-    answer_askers(0);
-    orders_.clear();
+    redirect_pending_subscribers(0);
+    reply_to_waiters(0);
+    commands_.clear();
     tokens_.clear();
     attempts_ = 0;
 }
@@ -344,7 +347,7 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
     Cell& cell = context_.cell;
     auto& [ticket, host, is_granted, watches] = *subscription_;
     used_ = is_needed(is_wanted) ? context_.now() : used_;
-    redirect_applicants(ticket.node);
+    redirect_pending_subscribers(ticket.node);
     if (is_watched()) {
         context_.wake_within(10 * RouteContext::soon);
         if (!std::exchange(watches, true)) {
@@ -354,22 +357,22 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
     if (is_wanted) {
         context_.tell(ticket, {GrainNote::activate});
     }
-    bool moves = false;
+    bool migrations = false;
     // During its barrier they wait here, where this ticket would pass for their outcome.
-    for (GrainNote const& order :
-         barrier_ ? std::vector<GrainNote>() : std::exchange(orders_, {})) {
-        moves = moves || order.kind == GrainNote::move;
-        context_.tell(ticket, order);
+    for (GrainNote const& command :
+         barrier_ ? std::vector<GrainNote>() : std::exchange(commands_, {})) {
+        migrations = migrations || command.kind == GrainNote::move;
+        context_.tell(ticket, command);
     }
     for (SuspendedTimer& timer : std::exchange(timers_, {})) {
         context_.placement.peers.send_timer(host, std::move(timer));
     }
-    if (moves) { // the next ticket comes when that is over
+    if (migrations) { // the next ticket comes when that is over
         unsubscribe();
         return locate(false);
     }
-    if (orders_.empty()) {
-        answer_askers(ticket.node);
+    if (commands_.empty()) {
+        reply_to_waiters(ticket.node);
     }
     while (has_message(cell)) {
         if (!has_capacity(host)) {
@@ -381,7 +384,7 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
         forward_message(cell, host);
     }
     for (Barrier::Token& token : std::exchange(tokens_, {})) {
-        context_.placement.peers.keep_until_confirmed(*host.cell, std::move(token));
+        context_.placement.peers.keep_until_acked(*host.cell, std::move(token));
     }
     if (std::exchange(cell.extras->stop_requested, false)) {
         context_.tell(ticket, {GrainNote::stop});

@@ -8,8 +8,8 @@
 #include "actor/own_timers.hpp"
 #include "placement/barrier.hpp"
 #include "placement/hosting.hpp"
-#include "placement/inheritance.hpp"
 #include "placement/lookup.hpp"
+#include "placement/mailbox_transfer.hpp"
 
 namespace janus::detail {
 
@@ -32,11 +32,11 @@ public:
     void ended(ExitReason const& reason) override;
 
     // Answers with the host, once the moves asked for so far are over.
-    void find_host(Reply<NodeId> reply) { askers_.push_back(std::move(reply)); }
+    void find_host(Reply<NodeId> reply) { waiters_.push_back(std::move(reply)); }
     // The token comes behind the messages that are in the mailbox now.
     void follow(Barrier::Token token) { tokens_.push_back(std::move(token)); }
     // Nothing happens unless the grain is hosted here.
-    void begin(Move move);
+    void begin(Migration move);
     // Neither does it move, nor is its host looked for.
     bool is_settled() const;
     // What it knows is void, and its next turn will see to that.
@@ -45,7 +45,7 @@ public:
 
 private:
     struct Subscription {
-        Ticket ticket;
+        SubscriptionId ticket;
         Address host;
         bool is_granted = false;
         bool watches = false;
@@ -56,15 +56,15 @@ private:
     // False while other nodes may still send here.
     bool forget_all();
     void serve();
-    void obey(GrainNote const& order);
+    void handle_command(GrainNote const& command);
     // False while what the grain has sent from here could be overtaken.
     bool raise_barrier();
     void watch_barrier();
     // What it has sent from its former host may still be on its way.
     bool is_held();
-    void take_barrier_note(GrainNote const& note);
+    void on_barrier_message(GrainNote const& note);
     void hand_over();
-    void take_shipment_note(GrainNote const& note);
+    void on_transfer_message(GrainNote const& note);
     // False while it waits.
     bool look_up();
     void found(LoadResult result);
@@ -74,8 +74,8 @@ private:
     void unsubscribe();
     void lose_host();
     Place pass_on(bool is_wanted);
-    void redirect_applicants(NodeId host);
-    void answer_askers(NodeId host);
+    void redirect_pending_subscribers(NodeId host);
+    void reply_to_waiters(NodeId host);
 
     RouteContext context_;
     // At most one of the three.
@@ -83,17 +83,17 @@ private:
     std::optional<Subscription> subscription_;
     std::unique_ptr<Hosting> hosting_;
 
-    std::vector<Ticket> applicants_;     // other nodes that wait for a ticket
-    std::vector<GrainNote> orders_;      // for the host, when there is one
-    std::vector<SuspendedTimer> timers_; // likewise
-    std::vector<Reply<NodeId>> askers_;
-    std::unique_ptr<Inheritance> inheritance_;
-    std::unique_ptr<Move> move_; // whose row is being given away
+    std::vector<SubscriptionId> pending_subscribers_; // other nodes that wait for a ticket
+    std::vector<GrainNote> commands_;                 // for the host, when there is one
+    std::vector<SuspendedTimer> timers_;              // likewise
+    std::vector<Reply<NodeId>> waiters_;
+    std::unique_ptr<MailboxTransfer> incoming_transfer_;
+    std::unique_ptr<Migration> migration_; // whose row is being given away
 
     RecentReceivers receivers_{context_.runtime};
     std::unique_ptr<Barrier> barrier_;   // of its last move from here
     std::vector<Barrier::Token> tokens_; // of grains that have sent to it
-    Ticket hold_;                        // of its former host
+    SubscriptionId hold_;                // of its former host
     std::int64_t held_until_ = 0;
 
     NodeId hint_ = 0; // who knows more than the store will soon

@@ -21,7 +21,7 @@ GrainRoute::Permit Route::permit()
 
 bool Route::expects_messages()
 {
-    return context_.placement.is_leaving && hosting_ && hosting_->has_holders();
+    return context_.placement.is_leaving && hosting_ && hosting_->has_subscribers();
 }
 
 void Route::activated()
@@ -39,26 +39,26 @@ void Route::deactivated()
 void Route::serve()
 {
     if (!hosting_->move() && !is_held()) {
-        for (GrainNote const& order : std::exchange(orders_, {})) {
-            obey(order);
+        for (GrainNote const& command : std::exchange(commands_, {})) {
+            handle_command(command);
         }
         for (SuspendedTimer& timer : std::exchange(timers_, {})) {
             resume_timer(address_of(context_.cell), std::move(timer));
         }
     }
-    hosting_->watch_move();
+    hosting_->check_migration_timeout();
     if (context_.placement.is_leaving) {
         // Other nodes keep their messages until this one has left, and then find a new host.
-        hosting_->recall_once();
+        hosting_->revoke_once();
     } else if (!hosting_->move() &&
                !context_.runtime.strikes(Faults::Site::bug_ignores_applicant)) {
         // A ticket says that the orders before it are done. But the hold may end only with one.
-        for (Ticket const ticket : std::exchange(applicants_, {})) {
-            orders_.empty() || ticket.node == hold_.node ? hosting_->grant(ticket)
-                                                         : applicants_.push_back(ticket);
+        for (SubscriptionId const ticket : std::exchange(pending_subscribers_, {})) {
+            commands_.empty() || ticket.node == hold_.node ? hosting_->grant(ticket)
+                                                           : pending_subscribers_.push_back(ticket);
         }
-        if (orders_.empty()) {
-            answer_askers(context_.self);
+        if (commands_.empty()) {
+            reply_to_waiters(context_.self);
         }
     }
     if (!tokens_.empty() && !hosting_->is_leaving()) {
@@ -67,9 +67,9 @@ void Route::serve()
     }
 }
 
-void Route::obey(GrainNote const& order)
+void Route::handle_command(GrainNote const& command)
 {
-    switch (order.kind) {
+    switch (command.kind) {
     case GrainNote::activate:
         return grain().request_activation();
     case GrainNote::overdue:
@@ -83,42 +83,42 @@ void Route::obey(GrainNote const& order)
     case GrainNote::move:
         is_pinned_ = true;
         used_ = context_.now();
-        return begin({order.node, "requested"});
+        return begin({command.node, "requested"});
     default:
         return; // of a newer version
     }
 }
 
-void Route::begin(Move move)
+void Route::begin(Migration move)
 {
-    auto const roster = context_.placement.roster();
+    auto const membership = context_.placement.membership();
     // Its former host may need a ticket to end the hold, and gets none during a move.
-    if (hosting_ && !is_held() && roster->is_active(move.target) &&
-        roster->find(move.target)->revision_of(grain().type().name) != 0) {
+    if (hosting_ && !is_held() && membership->is_active(move.target) &&
+        membership->find(move.target)->revision_of(grain().type().name) != 0) {
         hosting_->begin(std::move(move));
     }
 }
 
 Option<String> Route::destination() const
 {
-    auto const roster = context_.placement.roster();
+    auto const membership = context_.placement.membership();
     Member const* const target =
-        hosting_->is_leaving() ? roster->find(hosting_->move()->target) : nullptr;
+        hosting_->is_leaving() ? membership->find(hosting_->move()->target) : nullptr;
     return target != nullptr ? Option<String>(target->name) : none;
 }
 
-void Route::take_shipment_note(GrainNote const& note)
+void Route::on_transfer_message(GrainNote const& note)
 {
-    Ticket const offer{note.from, note.ticket};
+    SubscriptionId const offer{note.from, note.ticket};
     if (note.kind == GrainNote::shipped) {
         context_.tell(offer, {GrainNote::arrived});
     } else if (note.kind != GrainNote::offer) {
-        hosting_ ? hosting_->take_answer(note) : void();
+        hosting_ ? hosting_->on_reply(note) : void();
     } else if (!hosting_ && !is_lost() && !(subscription_ && subscription_->is_granted)) {
         // First, for a drain that begins now must wait for it.
-        auto expected = std::make_unique<Inheritance>(context_, note.epoch);
+        auto expected = std::make_unique<MailboxTransfer>(context_, note.epoch);
         if (!context_.placement.is_draining) {
-            inheritance_ = std::move(expected);
+            incoming_transfer_ = std::move(expected);
             context_.tell(offer, {GrainNote::accept});
         }
     }
@@ -126,8 +126,8 @@ void Route::take_shipment_note(GrainNote const& note)
 
 void Route::inherit(OwnedEnvelope message)
 {
-    if (inheritance_) {
-        inheritance_->add(std::move(message));
+    if (incoming_transfer_) {
+        incoming_transfer_->add(std::move(message));
     }
 }
 
@@ -160,9 +160,9 @@ bool Route::is_held()
     return left > 0;
 }
 
-void Route::take_barrier_note(GrainNote const& note)
+void Route::on_barrier_message(GrainNote const& note)
 {
-    Ticket const hold{note.from, note.ticket};
+    SubscriptionId const hold{note.from, note.ticket};
     if (note.kind == GrainNote::hold) {
         hold_ = hold;
         held_until_ = context_.now() + RecentReceivers::longest_way;
@@ -170,21 +170,21 @@ void Route::take_barrier_note(GrainNote const& note)
     } else if (note.kind == GrainNote::go_on && hold == hold_) {
         held_until_ = 0;
     } else if (note.kind == GrainNote::holding && barrier_) {
-        barrier_->take_answer(note);
+        barrier_->on_reply(note);
     }
 }
 
 void Route::hand_over()
 {
-    move_ = std::make_unique<Move>(*hosting_->move());
+    migration_ = std::make_unique<Migration>(*hosting_->move());
     // Those that have just come with it.
     std::ranges::move(context_.cell.extras->timers.suspend_all_but({}),
                       std::back_inserter(timers_));
-    if (move_->was_awake || !timers_.empty()) {
-        orders_.push_back({GrainNote::activate});
+    if (migration_->was_awake || !timers_.empty()) {
+        commands_.push_back({GrainNote::activate});
     }
-    lookup_.emplace(context_,
-                    StoreClaim{context_.key(), context_.self, move_->epoch, move_->target});
+    lookup_.emplace(
+        context_, StoreClaim{context_.key(), context_.self, migration_->epoch, migration_->target});
     hosting_.reset();
     attempts_ = 1;
     used_ = context_.now();

@@ -10,11 +10,11 @@ namespace janus::detail {
 
 // The right of one node to send to a grain's host, until that recalls it. Notes about an earlier
 // one may still be on their way, hence the number.
-struct Ticket {
+struct SubscriptionId {
     NodeId node = 0; // the other one
     std::uint64_t number = 0;
 
-    friend bool operator==(Ticket, Ticket) = default;
+    friend bool operator==(SubscriptionId, SubscriptionId) = default;
 };
 
 class RouteContext {
@@ -36,10 +36,10 @@ public:
     Address on(NodeId node) const
     {
         Address there = address_of(cell);
-        there.cell = &placement.peers.way_to(node);
+        there.cell = &placement.peers.cell_for(node);
         return there;
     }
-    void tell(Ticket ticket, GrainNote note) const
+    void tell(SubscriptionId ticket, GrainNote note) const
     {
         note.ticket = ticket.number;
         placement.peers.tell(on(ticket.node), std::move(note));

@@ -168,7 +168,7 @@ void describe_cluster(CLI::App& app, ClusterOptions& cluster)
     add_duration(app, "--drain", cluster.drain, "how long grains may take to move away at the end");
     add_duration(app, "--drain-delay", cluster.drain_delay,
                  "how long to go on after /readyz turned false");
-    add_duration(app, "--store-patience", cluster.store_patience,
+    add_duration(app, "--store-grace-period", cluster.store_grace_period,
                  "how long to serve without the store");
     app.option_defaults()->group("Options");
 }
@@ -201,8 +201,8 @@ void check_together(CLI::App const& app, ClusterOptions const& cluster)
     if (cluster.drain_delay > cluster.drain) {
         throw CLI::ValidationError("--drain-delay", "is part of --drain, and must be shorter");
     }
-    if (cluster.store_patience < seconds(5)) {
-        throw CLI::ValidationError("--store-patience",
+    if (cluster.store_grace_period < seconds(5)) {
+        throw CLI::ValidationError("--store-grace-period",
                                    "must be at least 5s; a node beats once a second");
     }
 }

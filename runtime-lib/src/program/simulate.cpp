@@ -38,8 +38,8 @@ namespace detail {
 
 namespace {
 
-constexpr std::uint64_t most_turns = 50'000'000;
-constexpr unsigned longest_seconds = 120; // of real time for one seed
+constexpr std::uint64_t max_turns = 50'000'000;
+constexpr unsigned max_seed_seconds = 120; // of real time for one seed
 constexpr std::size_t shown_events = 40;
 
 // Keeps the log, and the first bug that an actor's crash shows.
@@ -143,7 +143,7 @@ void SeedRun::run(SimJob const& job)
     SimOutput out(clock, events_, shown_);
     World::Settings const world_settings{settings_.nodes,
                                          FaultKinds::named(settings_.faults),
-                                         {settings_.time.millis(), most_turns},
+                                         {settings_.time.millis(), max_turns},
                                          options_};
     World world(seed_, world_settings, log, out, events_, clock);
     std::optional<TestFailure> failure = failure_of([&] { job.run(world.node(0)); }, job.place);
@@ -267,7 +267,7 @@ int simulate(SimSettings const& settings, Options const& options, std::vector<Si
         std::uint64_t const seed = settings.first_seed + i;
         // A process of its own: nothing is left over from the last seed.
         ForkedResult const result = run_forked(
-            [&] { return run_seed(settings, options, jobs, seed, false); }, longest_seconds);
+            [&] { return run_seed(settings, options, jobs, seed, false); }, max_seed_seconds);
         if (!result.text.empty()) {
             println("FAIL  with seed ", seed, "\n    ", result.text);
         }

@@ -126,7 +126,7 @@ std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const&
     return {};
 }
 
-std::string twin_among(std::set<StoreKey>& served, Placement& node)
+std::string duplicate_activation(std::set<StoreKey>& served, Placement& node)
 {
     std::uint32_t cursor = 0;
     for (Address const address : node.hosted(cursor, 100)) {

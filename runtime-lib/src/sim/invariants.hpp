@@ -21,7 +21,7 @@ std::string leak_after_stop(std::span<Peers* const> nodes);
 // Of a node that serves: each grain that runs on it has a row that says so.
 std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const& rows);
 // Likewise: none of them is among those that others serve; it adds them.
-std::string twin_among(std::set<StoreKey>& served, Placement& node);
+std::string duplicate_activation(std::set<StoreKey>& served, Placement& node);
 // At rest no grain moves or is looked for.
 std::string unsettled_route(Runtime& node);
 

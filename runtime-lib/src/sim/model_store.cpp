@@ -6,7 +6,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr char const* no_answer = "the simulated store does not answer.";
+constexpr char const* no_response = "the simulated store does not answer.";
 
 } // namespace
 
@@ -29,7 +29,7 @@ public:
                 }
                 bool const is_lost = is_cut || ++model.exchanges == model.failing_exchange;
                 model.timeline_.at(later(model), node, [=, &model, result = std::move(result)] {
-                    done(is_lost || model.cut_.contains(node) ? TableResult{no_answer} : result);
+                    done(is_lost || model.cut_.contains(node) ? TableResult{no_response} : result);
                 });
             });
     }
@@ -37,8 +37,8 @@ public:
 private:
     static std::int64_t later(ModelStore& model)
     {
-        std::uint64_t const longest = model.random_.next() % 64 == 0 ? 200'000'000 : 2'000'000;
-        return model.timeline_.now() + static_cast<std::int64_t>(model.random_.next() % longest);
+        std::uint64_t const max_delay = model.random_.next() % 64 == 0 ? 200'000'000 : 2'000'000;
+        return model.timeline_.now() + static_cast<std::int64_t>(model.random_.next() % max_delay);
     }
 
     ModelStore& model_;
@@ -53,7 +53,7 @@ public:
 
     void read(StoreKey key, Loaded done) override
     {
-        is_cut() ? done({.row = {}, .fault = {no_answer}}) : store_->read(key, done);
+        is_cut() ? done({.row = {}, .fault = {no_response}}) : store_->read(key, done);
     }
     void locate(StoreKey key, Loaded done) override { read(key, done); }
     void load(StoreKey key, Loaded done) override
@@ -62,16 +62,16 @@ public:
     }
     void list(StoreKey from, std::size_t limit, Listed done) override
     {
-        is_cut() ? done({.fault = {no_answer}}) : store_->list(from, limit, done);
+        is_cut() ? done({.fault = {no_response}}) : store_->list(from, limit, done);
     }
     void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override
     {
-        is_cut() ? done({.fault = {no_answer}}) : store_->due(from, until, limit, done);
+        is_cut() ? done({.fault = {no_response}}) : store_->due(from, until, limit, done);
     }
     void commit(StoreWrite write, Committed done) override
     {
         if (is_cut()) {
-            return done({.fault = {no_answer}});
+            return done({.fault = {no_response}});
         }
         store_->commit(write, [&](CommitResult result) {
             if (result.status == StoreStatus::done && !write.restores) {
@@ -86,12 +86,12 @@ public:
         if (is_cut()) {
             return read(claim.key, done);
         }
-        if (Member const* const host = model_.roster_.find(claim.to);
+        if (Member const* const host = model_.membership_.find(claim.to);
             host != nullptr && host->is_live() && host->revision_of(claim.key.type) == 0) {
             model_.violated("a grain is given to a node that lacks what it requires");
         }
-        if (claim.from != owner() && model_.roster_.is_live(claim.from) &&
-            model_.roster_.find(claim.from)->revision_of(claim.key.type) != 0) {
+        if (claim.from != owner() && model_.membership_.is_live(claim.from) &&
+            model_.membership_.find(claim.from)->revision_of(claim.key.type) != 0) {
             model_.violated("a grain is taken from a member");
         }
         store_->claim(claim, done);
@@ -131,9 +131,9 @@ std::unique_ptr<Stores> ModelStore::open(std::size_t node)
 std::function<void()> ModelStore::copy_to_standby()
 {
     return [this, server = server_,
-            copy = std::tuple(rows(), roster_, document_, version_, heartbeats_)] {
+            copy = std::tuple(rows(), membership_, document_, version_, heartbeats_)] {
         if (server_ == server) {
-            std::tie(rows(), roster_, document_, version_, heartbeats_) = copy;
+            std::tie(rows(), membership_, document_, version_, heartbeats_) = copy;
             ++server_;
             recovered_.clear();
         }
@@ -142,9 +142,9 @@ std::function<void()> ModelStore::copy_to_standby()
 
 void ModelStore::delete_the_dead()
 {
-    std::erase_if(roster_.members, [](Member const& member) { return !member.is_live(); });
-    std::erase_if(heartbeats_, [this](auto const& one) { return !roster_.is_live(one.first); });
-    document_ = roster_.document();
+    std::erase_if(membership_.members, [](Member const& member) { return !member.is_live(); });
+    std::erase_if(heartbeats_, [this](auto const& one) { return !membership_.is_live(one.first); });
+    document_ = membership_.document();
     ++version_;
 }
 
@@ -156,24 +156,26 @@ void ModelStore::check_chain(StoreWrite const& write, NodeId writer)
     if (last.server == server_ && write.epoch < last.epoch) {
         violated("the epoch of a row has fallen");
     }
-    if (write.expect_etag < last.etag && (last.server == server_ || roster_.is_live(last.writer))) {
+    if (write.expect_etag < last.etag &&
+        (last.server == server_ || membership_.is_live(last.writer))) {
         violated("an acknowledged write is overwritten");
     }
 }
 
 TableResult ModelStore::run(TableRequest const& request)
 {
-    auto& [own, beaten] = heartbeats_[request.beats];
+    auto& [own, last_heartbeat] = heartbeats_[request.beats];
     own = {request.beats, own.counter + 1, 0, false, request.report};
-    beaten = timeline_.now();
+    last_heartbeat = timeline_.now();
     auto const silent = heartbeats_.find(request.silent);
     bool const replaces =
         !request.document.empty() && request.version == version_ &&
         (silent == heartbeats_.end() || silent->second.first.counter == request.silent_counter);
     if (replaces) {
         ++version_;
-        Roster const before = std::exchange(roster_, *Roster::read(document_ = request.document));
-        if (!roster_.follows(before)) {
+        MembershipView const before =
+            std::exchange(membership_, *MembershipView::read(document_ = request.document));
+        if (!membership_.follows(before)) {
             violated("the status of a member has gone back");
         }
     }

@@ -7,7 +7,7 @@
 
 #include <janus/seams.hpp>
 
-#include "membership/roster.hpp"
+#include "membership/membership_view.hpp"
 #include "sim/seeded_random.hpp"
 #include "sim/timeline.hpp"
 #include "store/member_table.hpp"
@@ -32,7 +32,7 @@ public:
     // As an operator might.
     void delete_the_dead();
     void delete_heartbeats() { heartbeats_.clear(); }
-    Roster const& roster() const noexcept { return roster_; }
+    MembershipView const& membership() const noexcept { return membership_; }
 
     // All three are set before the first call.
     std::function<void(std::string)> violated;
@@ -61,7 +61,7 @@ private:
     MemoryRows rows_;
     std::map<StoreKey, LastWrite> last_writes_; // which no failover takes back
     std::set<std::size_t> cut_;
-    Roster roster_;
+    MembershipView membership_;
     std::string document_;
     std::uint64_t version_ = 0;
     std::uint64_t server_ = 1;        // its timeline, in the sense of TableResult

@@ -191,9 +191,9 @@ void SimExecutor::advance_to(std::int64_t nanoseconds)
 // What is on its way between nodes may come while others still compute, which takes time too.
 void SimExecutor::let_bytes_arrive()
 {
-    constexpr std::int64_t longest_turn = 2'000'000; // nanoseconds
+    constexpr std::int64_t max_turn_duration = 2'000'000; // nanoseconds
     if (nodes_.size() > 1 && !order_.is_empty() && chance(16) &&
-        timeline_.next() <= clock_.boot_nanoseconds() + longest_turn) {
+        timeline_.next() <= clock_.boot_nanoseconds() + max_turn_duration) {
         advance_to((timeline_.next() / 1'000'000 + 1) * 1'000'000);
     }
 }

@@ -123,8 +123,8 @@ bool SimFaults::strikes(Site site) noexcept
 
 void SimFaults::later(std::function<void()> call)
 {
-    constexpr std::uint64_t longest = 200'000'000; // nanoseconds
-    timeline_.at(timeline_.now() + static_cast<std::int64_t>(random_.next() % longest), node_,
+    constexpr std::uint64_t max_delay = 200'000'000; // nanoseconds
+    timeline_.at(timeline_.now() + static_cast<std::int64_t>(random_.next() % max_delay), node_,
                  std::move(call));
 }
 

@@ -102,8 +102,8 @@ std::unique_ptr<Net> SimNetwork::open(std::size_t node)
 // Mostly as within a building, now and then as across the world.
 std::int64_t SimNetwork::delay()
 {
-    std::uint64_t const longest = random_.next() % 16 == 0 ? 200'000'000 : 1'000'000;
-    return 20'000 + static_cast<std::int64_t>(random_.next() % longest); // nanoseconds
+    std::uint64_t const max_delay = random_.next() % 16 == 0 ? 200'000'000 : 1'000'000;
+    return 20'000 + static_cast<std::int64_t>(random_.next() % max_delay); // nanoseconds
 }
 
 void SimNetwork::connect(std::size_t from, std::string const& address, Net::Connected connected)

@@ -2,9 +2,9 @@
 
 #include "node/cluster_member.hpp"
 #include "node/node.hpp"
-#include "sim/checks/roll_call.hpp"
+#include "sim/checks/reachability_check.hpp"
+#include "sim/fault_schedule.hpp"
 #include "sim/invariants.hpp"
-#include "sim/trouble.hpp"
 
 namespace janus::detail {
 
@@ -67,15 +67,15 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
     store_.stored = [this](std::uint64_t write_id) { checks_.commits.stored(write_id); };
     if (settings_.nodes > 1) { // observed messages take no short cuts, which need their runs too
         executor_.observe_with(observer_);
-        executor_.after_each_turn([this] { checks_.backpressure.look_for_room(); });
+        executor_.after_each_turn([this] { checks_.backpressure.drop_recovered_mailboxes(); });
     }
     store_.failing_exchange = settings_.failing_exchange;
     for (std::size_t i = 0; i < settings_.nodes; ++i) {
         start_another();
     }
     if (settings_.nodes > 1) {
-        note(run_until_whole() ? "" : "the nodes have not found each other");
-        plan_trouble(*this, settings_.faults.chosen_by(seed_), mixed(seed + 0xC1));
+        note(run_until_stable() ? "" : "the nodes have not found each other");
+        schedule_faults(*this, settings_.faults.chosen_by(seed_), mixed(seed + 0xC1));
     }
 }
 
@@ -157,26 +157,26 @@ std::vector<Runtime*> World::living_runtimes()
     return all;
 }
 
-bool World::is_whole()
+bool World::is_stable()
 {
     std::vector<std::size_t> const all = living();
-    return store_.roster().count(Member::active) == all.size() &&
+    return store_.membership().count(Member::active) == all.size() &&
            std::ranges::all_of(all, [this](std::size_t number) {
                Placement& placement = member(number).placement();
                return placement.lease.is_held() && !placement.is_draining &&
-                      placement.roster()->view == store_.roster().view;
+                      placement.membership()->view == store_.membership().view;
            });
 }
 
-bool World::run_until_whole()
+bool World::run_until_stable()
 {
-    return executor_.run_until([](void* self) { return static_cast<World*>(self)->is_whole(); },
+    return executor_.run_until([](void* self) { return static_cast<World*>(self)->is_stable(); },
                                this, timeline_.now() + seconds(300).nanoseconds());
 }
 
 void World::after(Duration time, std::function<void()> call)
 {
-    timeline_.at(timeline_.now() + time.nanoseconds(), Timeline::trouble, std::move(call));
+    timeline_.at(timeline_.now() + time.nanoseconds(), Timeline::fault_schedule, std::move(call));
 }
 
 void World::freeze(std::size_t number, Duration time)
@@ -232,22 +232,22 @@ void World::check_members()
     for (std::size_t const number : living()) {
         Lease const& lease = member(number).placement().lease;
         if (lease.is_held()) {
-            note(twin_among(served, member(number).placement()));
+            note(duplicate_activation(served, member(number).placement()));
         }
         if (store_.is_behind(number)) {
             continue;
         }
-        if (lease.is_held() && !store_.roster().is_active(lease.holder())) {
+        if (lease.is_held() && !store_.membership().is_active(lease.holder())) {
             note("a node serves that is no member");
         }
         if (lease.is_held()) {
             note(misplaced_grain(member(number).placement(), store_.rows()));
         }
-        if (!lease.is_held() && member(number).obstacle().empty()) {
+        if (!lease.is_held() && member(number).readiness_problem().empty()) {
             note("a node says that it is ready, but does not serve");
         }
     }
-    if (store_.roster().count(Member::dead) != 0) {
+    if (store_.membership().count(Member::dead) != 0) {
         executor_.when_quiet([this] { note(violated_invariant(living_peers())); });
     }
 }
@@ -262,16 +262,16 @@ void World::check_progress()
         }
         is_calm = is_calm && !member(number).placement().host.is_stopping();
     }
-    verdict_.see(is_calm && verdict_.now() >= recovers_until_ && is_whole());
+    verdict_.see(is_calm && verdict_.now() >= recovers_until_ && is_stable());
     if (verdict_.now() - looked_ >= 1'000) {
         looked_ = verdict_.now();
-        checks_.progress.look(living_runtimes(), store_.rows(), store_.roster());
+        checks_.progress.look(living_runtimes(), store_.rows(), store_.membership());
     }
 }
 
 void World::stop()
 {
-    timeline_.forget(Timeline::trouble); // no node may crash inside its own `stop`
+    timeline_.forget(Timeline::fault_schedule); // no node may crash inside its own `stop`
     heal();
     if (settings_.nodes == 1) {
         return node(0).stop();
@@ -281,9 +281,9 @@ void World::stop()
             crash(number);
         }
     }
-    note(run_until_whole() ? "" : "after healing, the nodes do not agree on the members");
+    note(run_until_stable() ? "" : "after healing, the nodes do not agree on the members");
     if (!std::exchange(has_stopped_, true)) {
-        call_the_roll(living_runtimes(), store_.rows(), executor_, verdict_);
+        check_reachability(living_runtimes(), store_.rows(), executor_, verdict_);
     }
     std::vector<Node*> stopping;
     for (std::size_t const number : living()) {

@@ -50,9 +50,9 @@ public:
     Peers& peers(std::size_t number);
     std::vector<std::size_t> living() const;
     // All living nodes serve, none drains, and they know that they are the members.
-    bool is_whole();
+    bool is_stable();
     // False if that takes more than five minutes.
-    bool run_until_whole();
+    bool run_until_stable();
 
     // Between two turns, after so much virtual time: the moment for what follows.
     void after(Duration time, std::function<void()> call);

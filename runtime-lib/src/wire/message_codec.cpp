@@ -16,7 +16,7 @@ namespace janus::detail {
 namespace {
 
 // Milliseconds; more than anybody waits.
-constexpr std::int64_t longest_wait = std::int64_t{1} << 50;
+constexpr std::int64_t max_wait_milliseconds = std::int64_t{1} << 50;
 
 // What else the envelope holds: who asks with this message, and how long.
 void write_request(ValueWriter& writer, Envelope const& envelope, ReferenceTable& table)
@@ -27,7 +27,7 @@ void write_request(ValueWriter& writer, Envelope const& envelope, ReferenceTable
         (!acknowledged && !writer.has_call(*slot))) {
         return;
     }
-    std::uint64_t const place = writer.add_call(*slot, answer_type<void>) + 1;
+    std::uint64_t const place = writer.add_call(*slot, reply_wire_type<void>) + 1;
     writer.write(wire_field::request, place);
     writer.write(wire_field::acknowledged, acknowledged);
     writer.write(wire_field::time_left, slot->deadline - table.elapsed_milliseconds());
@@ -50,15 +50,15 @@ void read_request(ValueReader& reader, Envelope& envelope, ReferenceTable& table
     AnswerSlot* slot = reader.calls()[place - 1].slot;
     if (acknowledged) {
         // The envelope holds a sending copy, else a share of who handles the request.
-        slot = reader.open_call(place - 1, answer_type<void>);
+        slot = reader.open_call(place - 1, reply_wire_type<void>);
         envelope.slot = reinterpret_cast<std::uintptr_t>(slot) | (slot != nullptr ? 1 : 0);
     } else if (slot != nullptr) {
         slot->owners.fetch_add(1, std::memory_order_relaxed);
         envelope.slot = reinterpret_cast<std::uintptr_t>(slot);
     }
     if (slot != nullptr) {
-        slot->deadline =
-            table.elapsed_milliseconds() + std::clamp<std::int64_t>(time_left, 0, longest_wait);
+        slot->deadline = table.elapsed_milliseconds() +
+                         std::clamp<std::int64_t>(time_left, 0, max_wait_milliseconds);
     }
 }
 

@@ -15,7 +15,7 @@
 
 namespace janus::detail {
 
-struct EncodedAnswer;
+struct EncodedReply;
 
 // How a message names an actor.
 struct ActorName {
@@ -56,7 +56,7 @@ public:
     // The answer to a call that the other node has numbered. Exactly one for each call of a message
     // that was decoded or refused, also if its last reply died unanswered. May come during the
     // decoding.
-    virtual void send_answer(std::uint64_t call, EncodedAnswer answer) noexcept = 0;
+    virtual void send_answer(std::uint64_t call, EncodedReply answer) noexcept = 0;
 
     // By the clock that deadlines of requests are counted on, see `Scheduler`.
     virtual std::int64_t elapsed_milliseconds() noexcept = 0;

@@ -20,7 +20,7 @@ class ReferenceTable;
 class RemoteCall {
 public:
     // Adds a sending copy of its own.
-    RemoteCall(std::uint64_t number, AnswerSlot& slot, AnswerType const& type) noexcept
+    RemoteCall(std::uint64_t number, AnswerSlot& slot, ReplyWireType const& type) noexcept
         : number_(number), slot_(&slot), type_(&type)
     {
         add_sender(slot);
@@ -59,11 +59,11 @@ public:
 private:
     std::uint64_t number_;
     AnswerSlot* slot_; // null once moved away
-    AnswerType const* type_;
+    ReplyWireType const* type_;
 };
 
 // An answer can hold references and replies, as a message can.
-struct EncodedAnswer {
+struct EncodedReply {
     std::string bytes;
     std::vector<RemoteCall> calls;
 };

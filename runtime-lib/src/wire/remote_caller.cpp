@@ -12,14 +12,14 @@ namespace janus::detail {
 
 namespace {
 
-EncodedAnswer encode_error(AskError const& error, ReferenceTable& table)
+EncodedReply encode_error(AskError const& error, ReferenceTable& table)
 {
     ValueWriter writer(table);
     writer.write(wire_field::error, error);
     return {writer.take_bytes(), {}};
 }
 
-EncodedAnswer encode_answer(AnswerSlot const& slot, AnswerType const& type, ReferenceTable& table)
+EncodedReply encode_reply(AnswerSlot const& slot, ReplyWireType const& type, ReferenceTable& table)
 {
     AskError const* error = nullptr;
     void const* const value = type.look(slot, error);
@@ -31,13 +31,13 @@ EncodedAnswer encode_answer(AnswerSlot const& slot, AnswerType const& type, Refe
     writer.write_calls();
     // An answer that cannot travel is none.
     return writer.failed() ? encode_error(AskError{AskError::NoReply{}}, table)
-                           : EncodedAnswer{writer.take_bytes(), writer.take_calls()};
+                           : EncodedReply{writer.take_bytes(), writer.take_calls()};
 }
 
 // Lives until the slot is answered.
 class RemoteCaller final : public AnswerListener, public Pooled {
 public:
-    RemoteCaller(std::uint64_t call, AnswerSlot& slot, AnswerType const& type,
+    RemoteCaller(std::uint64_t call, AnswerSlot& slot, ReplyWireType const& type,
                  ReferenceTable& table)
         : call_(call), slot_(slot), type_(type), table_(table)
     {
@@ -46,7 +46,7 @@ public:
 
     void answered() noexcept override
     {
-        table_.send_answer(call_, encode_answer(slot_, type_, table_));
+        table_.send_answer(call_, encode_reply(slot_, type_, table_));
         table_.open_callers.fetch_sub(1, std::memory_order_relaxed);
         drop_owner(slot_);
         delete this;
@@ -55,13 +55,13 @@ public:
 private:
     std::uint64_t const call_;
     AnswerSlot& slot_; // the waiting end
-    AnswerType const& type_;
+    ReplyWireType const& type_;
     ReferenceTable& table_;
 };
 
 } // namespace
 
-AnswerSlot* open_remote_caller(std::uint64_t call, AnswerType const& type, ReferenceTable& table)
+AnswerSlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type, ReferenceTable& table)
 {
     AnswerSlot* const slot = type.create();
     begin_sending(*slot, 2); // the waiting end, and the sending copies

@@ -88,14 +88,14 @@ private:
             }
             break;
         case WireForm::reply:
-            walk_answer(*type.answer);
+            walk_reply(*type.answer);
             break;
         default:
             break;
         }
     }
 
-    void walk_answer(AnswerType const& answer)
+    void walk_reply(ReplyWireType const& answer)
     {
         if (answer.begin != nullptr) {
             AnswerSlot* const slot = answer.create();

@@ -22,7 +22,7 @@ constexpr std::string_view cannot_travel = "holds something that cannot leave it
 // Records of defaults and lists of nulls are larger in memory than on the wire; a stranger may not
 // use that to fill the memory of a node.
 constexpr std::size_t memory_per_byte = 64;
-constexpr std::size_t memory_for_all = std::size_t{1} << 20;
+constexpr std::size_t base_memory_allowance = std::size_t{1} << 20;
 
 template <class T> bool store(void* place, T value)
 {
@@ -86,7 +86,7 @@ public:
 
 ValueReader::ValueReader(std::string_view bytes, ReferenceTable& table)
     : table_(table), record_(bytes), rest_(bytes),
-      memory_max_(memory_for_all + memory_per_byte * bytes.size())
+      memory_max_(base_memory_allowance + memory_per_byte * bytes.size())
 {
     if (bytes.size() > max_message_bytes) {
         fail("is larger than 64 MiB");
@@ -425,7 +425,7 @@ void ValueReader::drop_calls(AskError const& error)
     }
 }
 
-AnswerSlot* ValueReader::open_call(std::size_t place, AnswerType const& type)
+AnswerSlot* ValueReader::open_call(std::size_t place, ReplyWireType const& type)
 {
     if (place >= calls_.size()) {
         return nullptr;
@@ -444,7 +444,7 @@ AnswerSlot* ValueReader::open_call(std::size_t place, AnswerType const& type)
 }
 
 // Calls count from 1; 0 answers nobody.
-void ValueReader::read_reply(u128 number, void* value, AnswerType const& answer)
+void ValueReader::read_reply(u128 number, void* value, ReplyWireType const& answer)
 {
     if (number == 0) {
         return;

@@ -38,7 +38,7 @@ public:
     struct Call {
         std::uint64_t number;
         AnswerSlot* slot = nullptr;
-        AnswerType const* type = nullptr;
+        ReplyWireType const* type = nullptr;
     };
     // Before everything else.
     void read_calls();
@@ -46,7 +46,7 @@ public:
     void drop_calls(AskError const& error);
     std::vector<Call> const& calls() const { return calls_; }
     // A new sending copy; null if there is no such caller, or if it waits for something else.
-    AnswerSlot* open_call(std::size_t place, AnswerType const& type);
+    AnswerSlot* open_call(std::size_t place, ReplyWireType const& type);
 
     bool failed() const { return !reason_.empty(); }
     void fail(std::string_view reason);
@@ -73,7 +73,7 @@ private:
     void read_sum(std::string_view body, void* value, WireType const& type);
     void read_pid(Pid& pid);
     void read_actor(std::string_view body, void* value, WireType const& type);
-    void read_reply(u128 number, void* value, AnswerType const& answer);
+    void read_reply(u128 number, void* value, ReplyWireType const& answer);
     // Runs `read` on the fields in `bytes`.
     template <class Read> void read_record(std::string_view bytes, Read read);
 

@@ -31,7 +31,7 @@ public:
     }
 
     // The place of the caller among `calls`; it is added if it is new.
-    std::size_t add_call(AnswerSlot& slot, AnswerType const& type);
+    std::size_t add_call(AnswerSlot& slot, ReplyWireType const& type);
     bool has_call(AnswerSlot const& slot) const { return places_.contains(&slot); }
 
     bool failed() const { return !reason_.empty(); }
@@ -48,7 +48,7 @@ private:
     void write_body(void const* value, WireType const& type);
     void write_text(std::string_view text);
     WireKind write_option(void const* value, WireType const& type);
-    void write_reply(void const* value, AnswerType const& answer);
+    void write_reply(void const* value, ReplyWireType const& answer);
     void write_pid(Pid pid);
     void write_actor(Address actor);
 

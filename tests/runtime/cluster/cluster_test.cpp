@@ -98,7 +98,7 @@ TEST_CASE("a minority waits until the others must have stopped", "[cluster]")
     Grains sim(5, 3);
     sim.world.crash(1, true);
     sim.world.crash(2, true);
-    CHECK(sim.world.run_until_whole());
+    CHECK(sim.world.run_until_stable());
     CHECK(sim.now() > 120'000);
     CHECK(sim.ask(1, 1) == "1");
 }

@@ -62,7 +62,7 @@ TEST_CASE("a member that the standby never knew still writes back", "[cluster]")
     Grains sim(4, 2);
     auto const fail_over = sim.world.store().copy_to_standby();
     sim.world.start_another();
-    REQUIRE(sim.world.run_until_whole());
+    REQUIRE(sim.world.run_until_stable());
     REQUIRE(sim.move(1, "node-3") == "");
     REQUIRE(sim.ask(1, 1) == "1");
     sim.world.freeze(2, janus::seconds(4));
@@ -79,7 +79,7 @@ TEST_CASE("a member without a heartbeat is silent too", "[cluster]")
     sim.world.crash(1, true);
     sim.world.crash(2, true);
     sim.world.store().delete_heartbeats();
-    CHECK(sim.world.run_until_whole());
+    CHECK(sim.world.run_until_stable());
 }
 
 // In these a death comes back by a probe, after the standby has forgotten it.

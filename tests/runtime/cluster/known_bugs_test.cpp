@@ -58,7 +58,7 @@ TEST_CASE("nothing names a node that is dead", "[cluster]")
     auto const actor = sim.on_node(1);
     REQUIRE(sim.move(1, "node-2") == "");
     sim.world.crash(1);
-    REQUIRE(sim.world.run_until_whole());
+    REQUIRE(sim.world.run_until_stable());
     janus::ActorSystem& node = sim.world.node(0);
     CHECK(!node.run(&janus::cluster::nodes).contains("node-2"));
     CHECK(node.run([&] { return janus::cluster::node_of(actor); }).is_none());
@@ -76,7 +76,7 @@ TEST_CASE("the dead may be deleted from the table, even before they know", "[clu
     sim.pass(janus::seconds(10));
     sim.world.store().delete_the_dead();
     CHECK(sim.ask(1, 2) == "2");
-    CHECK(sim.world.run_until_whole());
+    CHECK(sim.world.run_until_stable());
     CHECK(sim.ask(1, 3, 1) == "3");
     CHECK(sim.finish() == "");
 }
@@ -97,7 +97,7 @@ TEST_CASE("after a power cut all callers may come at once", "[cluster]")
     sim.clock.advance_to(200'000'000'000);
     std::size_t const node = sim.world.start_another();
     sim.world.start_another();
-    REQUIRE(sim.world.run_until_whole());
+    REQUIRE(sim.world.run_until_stable());
     for (std::int64_t key = 0; key < callers; ++key) {
         sim.flood(key, node, 1, 0);
     }
@@ -146,7 +146,7 @@ TEST_CASE("wall clocks that are ten minutes apart evict nobody", "[cluster]")
 {
     Grains sim(8, 7);
     auto const [first, last] =
-        std::ranges::minmax(sim.world.store().roster().members, {}, &Member::joined_at);
+        std::ranges::minmax(sim.world.store().membership().members, {}, &Member::joined_at);
     REQUIRE(last.joined_at - first.joined_at > 600'000);
     sim.pass(janus::seconds(20));
     CHECK(sim.count(Member::dead) == 0);

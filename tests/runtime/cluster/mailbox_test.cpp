@@ -155,7 +155,7 @@ TEST_CASE("grains stay away from a node that lacks what they require", "[cluster
 {
     Grains sim(5, 2);
     std::size_t const bare = sim.world.start_another({"pencil"});
-    REQUIRE(sim.world.run_until_whole());
+    REQUIRE(sim.world.run_until_stable());
     for (std::int64_t key = 0; key < 30; ++key) {
         REQUIRE(sim.ask(key, 1, bare) == "1");
     }

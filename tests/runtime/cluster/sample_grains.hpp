@@ -41,7 +41,7 @@ struct Grains : Cluster {
     {
         return world.member(node).placement().counts()["world_test.Tally"];
     }
-    std::size_t count(Member::Status status) { return world.store().roster().count(status); }
+    std::size_t count(Member::Status status) { return world.store().membership().count(status); }
     std::int64_t now() { return clock.boot_nanoseconds() / 1'000'000; }
 };
 

@@ -57,7 +57,7 @@ public:
             auto const node = janus::detail::current_runtime().nodes->home_of({});
             auto const& store = sim_.world.store();
             std::size_t const number = (node & 0xFFFF'FFFF) - 1;
-            note(store.roster().is_active(node) || store.is_behind(number)
+            note(store.membership().is_active(node) || store.is_behind(number)
                      ? ""
                      : "a replaced grain runs");
         };
@@ -87,7 +87,7 @@ public:
         sim_.pass(janus::seconds(may_lose_ ? 61 : 36));
         is_over_ = true;
         world.heal();
-        note(world.run_until_whole() ? "" : "the nodes have not come together again");
+        note(world.run_until_stable() ? "" : "the nodes have not come together again");
         sim_.pass(janus::seconds(5));
         for (int second = 0; awaits_reminder_ && second < 70; ++second) {
             sim_.pass(janus::seconds(1));
@@ -123,7 +123,7 @@ private:
         }
         World::Settings made = Cluster::settings(3 + random_.next() % 5, kinds, planted);
         made.faults.always = true;
-        made.options.cluster.store_patience = janus::seconds(15);
+        made.options.cluster.store_grace_period = janus::seconds(15);
         moves_ = made.faults.move;
         may_lose_ = made.faults.crash || made.faults.partition;
         made.faults.failover = random_.next() >> 63 != 0;

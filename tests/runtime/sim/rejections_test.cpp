@@ -82,7 +82,7 @@ private:
         reader_.add(piece);
         while (auto const frame = reader_.next()) {
             heard.push_back(frame->kind);
-            if (auto const answer = frame->as<AnswerFrame>()) {
+            if (auto const answer = frame->as<ReplyFrame>()) {
                 if (auto const call = table.calls.extract(answer->call)) {
                     call.mapped().answer(answer->content.view(), table);
                 }
@@ -111,7 +111,7 @@ TEST_CASE("strangers are turned away with the reason, which is logged once", "[w
             CHECK(other.is_closed);
         }
     }
-    CHECK(other.count(Rejected::stranger) == 6);
+    CHECK(other.count(Rejected::unauthenticated) == 6);
     CHECK(other.logged("does not come from a Janus node") == 1);
     CHECK(other.logged("belongs to the cluster 'shop'") == 1);
     CHECK(other.logged("wire versions 7 to 7") == 1);
@@ -176,7 +176,8 @@ TEST_CASE("no damaged byte of a conversation hurts a node, before the hello or a
     Hello probes = Impostor::hello();
     probes.probes = true;
     std::string data = to_frame(Impostor::hello()) + to_frame(MailboxFrame{grain, true}) +
-                       to_frame(NoteFrame{grain, {GrainNote::subscribe, 1}}) + to_frame(Received{});
+                       to_frame(ControlFrame{grain, {GrainNote::subscribe, 1}}) +
+                       to_frame(Received{});
     append_message(data, *janus::encode(MessageHead{grain, "wire_sample.PortMsg", 1, {grain}}),
                    "\x0A");
     for (std::string const& whole :
@@ -187,7 +188,7 @@ TEST_CASE("no damaged byte of a conversation hurts a node, before the hello or a
             Impostor other; // after a damaged `attempt` the same one would not be listened to
             other.say(damaged);
             rejected += other.count(Rejected::frame);
-            CHECK(other.sim.world.is_whole());
+            CHECK(other.sim.world.is_stable());
         }
     }
     CHECK(rejected > 0);
@@ -224,7 +225,7 @@ TEST_CASE("nodes talk if they have a wire version in common, whoever dials", "[w
     }
     if (speaks_ours) {
         CHECK(other.heard.at(0) == (newer.probes ? FrameKind::probe : FrameKind::hello));
-        CHECK(other.count(Rejected::stranger) == 0);
+        CHECK(other.count(Rejected::unauthenticated) == 0);
     } else {
         CHECK(other.is_closed);
         CHECK(other.logged("wire versions 2 to 2, this node 1 to 1. Upgrade all nodes by one") ==

@@ -115,7 +115,7 @@ struct Cluster {
     {
         auto const actor = world.node(home).spawn<Port>(notes);
         world.peers(home).exported().add(actor.address());
-        janus::detail::Cell& way = world.peers(0).way_to(world.peers(home).self());
+        janus::detail::Cell& way = world.peers(0).cell_for(world.peers(home).self());
         return janus::ActorRef<PortMsg>(
             janus::detail::Address{&way, actor.address().generation, actor.address().number});
     }

@@ -79,7 +79,7 @@ public:
         imported[name.number] = name;
         return Address{&gate, 0, name.number};
     }
-    void send_answer(std::uint64_t call, EncodedAnswer answer) noexcept override
+    void send_answer(std::uint64_t call, EncodedReply answer) noexcept override
     {
         ++answered[call];
         keep(std::move(answer.calls));

@@ -27,7 +27,7 @@ void BackpressureCheck::arrives(Crossing const& message, std::int64_t left)
     }
 }
 
-void BackpressureCheck::look_for_room()
+void BackpressureCheck::drop_recovered_mailboxes()
 {
     std::erase_if(overfull_, [](Overfull const& one) { return has_capacity(one.grain); });
 }

@@ -17,7 +17,7 @@ public:
     // Before it is put into the mailbox.
     void arrives(Crossing const& message, std::int64_t left);
     // After each turn, for a moment of room lets the senders go on.
-    void look_for_room();
+    void drop_recovered_mailboxes();
     void forget(Runtime const& node);
 
 private:

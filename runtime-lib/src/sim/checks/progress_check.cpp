@@ -10,9 +10,9 @@ namespace janus::detail {
 namespace {
 
 // A move is given up after a second, and takes a dozen trips to nodes and store of up to 200 ms.
-constexpr std::int64_t longest_pause = 4'000;
+constexpr std::int64_t max_pause = 4'000;
 // A reminder that no node has in memory is looked for every second, when it is a second late.
-constexpr std::int64_t latest_reminder = 4'000 + longest_pause;
+constexpr std::int64_t max_reminder_delay = 4'000 + max_pause;
 
 } // namespace
 
@@ -39,7 +39,7 @@ void ProgressCheck::reminds(GrainActivation const& grain, std::int64_t due)
 
 // Under another `@persist` a row may show a reminder that has rung, or is forgotten.
 ProgressCheck::Grains ProgressCheck::overdue(std::map<StoreKey, StoreRow> const& rows,
-                                             Roster const& roster) const
+                                             MembershipView const& membership) const
 {
     Grains found;
     std::int64_t const now = verdict_.clock.wall_nanoseconds() / 1'000'000;
@@ -48,7 +48,7 @@ ProgressCheck::Grains ProgressCheck::overdue(std::map<StoreKey, StoreRow> const&
             return member.status == Member::active && member.revision_of(type->name) != 0;
         };
         if (type->persist != Persist::turn || !type->has_reminder_hook ||
-            std::ranges::none_of(roster.members, can_host)) {
+            std::ranges::none_of(membership.members, can_host)) {
             continue;
         }
         for (auto row = rows.lower_bound({std::string(type->name), {}});
@@ -77,7 +77,7 @@ void ProgressCheck::follow(Waits& waits, Grains const& waiting, std::set<StoreKe
 }
 
 void ProgressCheck::look(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
-                         Roster const& roster)
+                         MembershipView const& membership)
 {
     Grains awaited;
     std::set<StoreKey> busy;
@@ -99,9 +99,9 @@ void ProgressCheck::look(std::span<Runtime* const> nodes, std::map<StoreKey, Sto
             }
         });
     }
-    follow(messages_, awaited, busy, longest_pause, " is free, but its messages wait too long");
+    follow(messages_, awaited, busy, max_pause, " is free, but its messages wait too long");
     busy.merge(backing_off);
-    follow(reminders_, overdue(rows, roster), busy, latest_reminder, " is not reminded");
+    follow(reminders_, overdue(rows, membership), busy, max_reminder_delay, " is not reminded");
 }
 
 } // namespace janus::detail

@@ -7,7 +7,7 @@
 #include <set>
 #include <span>
 
-#include "membership/roster.hpp"
+#include "membership/membership_view.hpp"
 #include "sim/checks/verdict.hpp"
 
 namespace janus::detail {
@@ -22,13 +22,14 @@ public:
     void reminds(GrainActivation const& grain, std::int64_t due);
     // About every second, between turns.
     void look(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
-              Roster const& roster);
+              MembershipView const& membership);
 
 private:
     using Grains = std::map<StoreKey, std::string>; // and how people write them
     using Waits = std::map<StoreKey, std::int64_t>; // since when
 
-    Grains overdue(std::map<StoreKey, StoreRow> const& rows, Roster const& roster) const;
+    Grains overdue(std::map<StoreKey, StoreRow> const& rows,
+                   MembershipView const& membership) const;
     void follow(Waits& waits, Grains const& waiting, std::set<StoreKey> const& busy,
                 std::int64_t limit, std::string const& complaint);
 

@@ -45,7 +45,7 @@ enum class WireForm : std::uint8_t {
     pid
 };
 
-struct AnswerType;
+struct ReplyWireType;
 
 // Not the trait of the library: where a class holds another one of its own, that was asked before
 // the defaults of its fields were known, and keeps its answer.
@@ -71,8 +71,8 @@ struct WireType {
     void (*make)(void* value, std::size_t index, PartVisitor& visitor) = nullptr;
     std::span<std::uint32_t const> cases = {}; // the tags of a sum's cases
     WireType const* element = nullptr;
-    Protocols (*protocols)() = nullptr; // that an actor is known to take
-    AnswerType const* answer = nullptr; // that a reply wants
+    Protocols (*protocols)() = nullptr;    // that an actor is known to take
+    ReplyWireType const* answer = nullptr; // that a reply wants
 };
 
 template <class T> constexpr WireType describe_wire_type();
@@ -109,7 +109,7 @@ protected:
 
 // -- replies
 
-struct AnswerType {
+struct ReplyWireType {
     WireType const* content;
     AnswerSlot* (*create)();
     // Begins an answer with a default value, whose place it gives.
@@ -121,19 +121,19 @@ struct AnswerType {
     void (*put)(void* reply, AnswerSlot* slot);
 };
 
-template <class T> AnswerSlot* create_answer()
+template <class T> AnswerSlot* create_reply_slot()
 {
     return new AnswerOf<T>;
 }
 
-template <class T> void* begin_answer_value(AnswerSlot& slot)
+template <class T> void* begin_reply_value(AnswerSlot& slot)
 {
     auto& result = static_cast<AnswerOf<T>&>(slot).result;
     result.emplace(typename Result<T>::value_type{});
     return &**result;
 }
 
-template <class T> void const* look_at_answer(AnswerSlot const& slot, AskError const*& error)
+template <class T> void const* inspect_reply(AnswerSlot const& slot, AskError const*& error)
 {
     auto const& result = *static_cast<AnswerOf<T> const&>(slot).result;
     if (result.is_error()) {
@@ -153,18 +153,18 @@ template <class T> void put_reply(void* reply, AnswerSlot* slot)
     *static_cast<Reply<T>*>(reply) = Reply<T>::adopt(slot);
 }
 
-template <class T> constexpr AnswerType describe_answer()
+template <class T> constexpr ReplyWireType describe_reply_type()
 {
     using Value = typename Result<T>::value_type;
-    AnswerType answer{&wire_type<Value>,  &create_answer<T>, nullptr,
-                      &look_at_answer<T>, &slot_of_reply<T>, &put_reply<T>};
+    ReplyWireType answer{&wire_type<Value>, &create_reply_slot<T>, nullptr,
+                         &inspect_reply<T>, &slot_of_reply<T>,     &put_reply<T>};
     if constexpr (HasDefault<Value>) {
-        answer.begin = &begin_answer_value<T>;
+        answer.begin = &begin_reply_value<T>;
     }
     return answer;
 }
 
-template <class T> inline constexpr AnswerType answer_type = describe_answer<T>();
+template <class T> inline constexpr ReplyWireType reply_wire_type = describe_reply_type<T>();
 
 // -- the parts of a value
 
@@ -390,7 +390,7 @@ template <class T> constexpr WireType describe_wire_type()
         type.protocols = &ProtocolsOf<typename T::message>::list;
     } else if constexpr (form == Form::reply) {
         type.kind = WireKind::unsigned_number;
-        type.answer = &answer_type<typename T::value_type>;
+        type.answer = &reply_wire_type<typename T::value_type>;
     } else if constexpr (form != Form::none) {
         type.kind = static_kind<T>();
     }

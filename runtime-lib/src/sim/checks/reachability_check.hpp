@@ -11,7 +11,7 @@
 namespace janus::detail {
 
 // Runs the world until all have answered. Not within a turn.
-void call_the_roll(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
-                   SimExecutor& executor, Verdict& verdict);
+void check_reachability(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
+                        SimExecutor& executor, Verdict& verdict);
 
 } // namespace janus::detail

@@ -1,4 +1,4 @@
-#include "sim/trouble.hpp"
+#include "sim/fault_schedule.hpp"
 
 #include "node/cluster_member.hpp"
 #include "placement/route.hpp"
@@ -7,9 +7,9 @@ namespace janus::detail {
 
 namespace {
 
-class Trouble {
+class FaultSchedule {
 public:
-    Trouble(World& world, std::uint64_t seed) : world_(world), random_(seed) {}
+    FaultSchedule(World& world, std::uint64_t seed) : world_(world), random_(seed) {}
 
     // Too short for anybody to be declared dead.
     void cut_briefly()
@@ -44,7 +44,7 @@ public:
     // One at a time, as in a rolling upgrade.
     void replace()
     {
-        if (std::size_t const node = any_node(); node != 0 && world_.is_whole()) {
+        if (std::size_t const node = any_node(); node != 0 && world_.is_stable()) {
             world_.drain(node);
             world_.start_another();
         }
@@ -52,7 +52,7 @@ public:
 
     void crash()
     {
-        if (std::size_t const node = any_node(); node != 0 && world_.is_whole()) {
+        if (std::size_t const node = any_node(); node != 0 && world_.is_stable()) {
             world_.crash(node, below(2) == 0);
             world_.start_another();
         }
@@ -60,7 +60,7 @@ public:
 
     void fail_over()
     {
-        if (world_.is_whole()) {
+        if (world_.is_stable()) {
             world_.after(up_to(2'000U >> below(6)), world_.store().copy_to_standby());
         }
     }
@@ -93,9 +93,9 @@ public:
 
 private:
     std::size_t below(std::size_t limit) { return random_.next() % limit; }
-    Duration up_to(std::size_t most)
+    Duration up_to(std::size_t max_count)
     {
-        return milliseconds(static_cast<std::int64_t>(below(most)));
+        return milliseconds(static_cast<std::int64_t>(below(max_count)));
     }
     std::size_t any_node() { return world_.living()[below(world_.living().size())]; }
 
@@ -105,26 +105,26 @@ private:
 
 } // namespace
 
-void plan_trouble(World& world, FaultKinds const& kinds, std::uint64_t seed)
+void schedule_faults(World& world, FaultKinds const& kinds, std::uint64_t seed)
 {
     SeededRandom random(seed);
-    auto const plan = [&](bool is_armed, std::uint64_t most, void (Trouble::*strike)()) {
-        for (std::uint64_t i = is_armed ? 1 + random.next() % most : 0; i > 0; --i) {
-            std::uint64_t const longest =
+    auto const plan = [&](bool is_armed, std::uint64_t max_count, void (FaultSchedule::*inject)()) {
+        for (std::uint64_t i = is_armed ? 1 + random.next() % max_count : 0; i > 0; --i) {
+            std::uint64_t const max_delay =
                 30'000U >> (i == 1 ? 1 : random.next() % 12); // most runs are short
-            Duration const time = milliseconds(static_cast<std::int64_t>(random.next() % longest));
-            world.after(time, [trouble = Trouble(world, mixed(random.next())), strike]() mutable {
-                (trouble.*strike)();
-            });
+            Duration const time =
+                milliseconds(static_cast<std::int64_t>(random.next() % max_delay));
+            world.after(time, [fault_schedule = FaultSchedule(world, mixed(random.next())),
+                               inject]() mutable { (fault_schedule.*inject)(); });
         }
     };
-    plan(kinds.net, 15, &Trouble::cut_briefly);
-    plan(kinds.freeze, 15, &Trouble::freeze_briefly);
-    plan(kinds.move, 15, &Trouble::move_grains);
-    plan(kinds.drain, 15, &Trouble::replace);
-    plan(kinds.crash, 15, &Trouble::crash);
-    plan(kinds.partition, 3, &Trouble::partition);
-    plan(kinds.failover, 2, &Trouble::fail_over);
+    plan(kinds.net, 15, &FaultSchedule::cut_briefly);
+    plan(kinds.freeze, 15, &FaultSchedule::freeze_briefly);
+    plan(kinds.move, 15, &FaultSchedule::move_grains);
+    plan(kinds.drain, 15, &FaultSchedule::replace);
+    plan(kinds.crash, 15, &FaultSchedule::crash);
+    plan(kinds.partition, 3, &FaultSchedule::partition);
+    plan(kinds.failover, 2, &FaultSchedule::fail_over);
 }
 
 } // namespace janus::detail

@@ -8,15 +8,16 @@ namespace janus::tool {
 
 namespace {
 
-int change_roster(Command const& command, std::function<void(ClusterView&)> const& change)
+int change_membership(Command const& command, std::function<void(ClusterView&)> const& change)
 {
     for (bool is_done = false; !is_done;) {
         ClusterView view(command.store);
         change(view);
-        ++view.roster.view;
-        is_done = command.store
-                      .exchange({.document = view.roster.document(), .version = view.table.version})
-                      .was_replaced;
+        ++view.membership.view;
+        is_done =
+            command.store
+                .exchange({.document = view.membership.document(), .version = view.table.version})
+                .was_replaced;
     }
     return 0;
 }
@@ -33,19 +34,20 @@ int wait_for(int seconds, std::function<bool()> const& holds, std::string const&
 
 } // namespace
 
-int move_grain(Command const& command)
+int migrate_grain(Command const& command)
 {
     std::string const& type = command.words[0];
     ClusterView(command.store).check_type(type);
     StoreKey const key =
         key_of(command.store.schema_of(type), command.words.first(command.words.size() - 1));
     detail::Member target;
-    change_roster(command, [&](ClusterView& view) {
+    change_membership(command, [&](ClusterView& view) {
         if (target = view.named(command.words.back()); target.revision_of(type) == 0) {
             throw Problem("node '" + command.words.back() + "' does not offer what " + type +
                           " requires");
         }
-        view.roster.settings.move = {view.roster.view, String(type), Bytes(key.key), target.id};
+        view.membership.settings.move = {view.membership.view, String(type), Bytes(key.key),
+                                         target.id};
     });
     return wait_for(
         10, [&] { return command.store.read(key).owner == target.id; },
@@ -55,37 +57,38 @@ int move_grain(Command const& command)
 int drain_node(Command const& command)
 {
     detail::NodeId id = 0;
-    change_roster(command, [&](ClusterView& view) {
-        view.roster.find(id = view.named(command.words[0]).id)->is_draining = true;
+    change_membership(command, [&](ClusterView& view) {
+        view.membership.find(id = view.named(command.words[0]).id)->is_draining = true;
     });
     return wait_for(
-        60, [&] { return !ClusterView(command.store).roster.is_live(id); },
+        60, [&] { return !ClusterView(command.store).membership.is_live(id); },
         "the node has not left within a minute; see its log, and `janusc cluster doctor`");
 }
 
 // The operator's word stands in for a proof of death.
 int evict_node(Command const& command)
 {
-    return change_roster(command, [&](ClusterView& view) {
+    return change_membership(command, [&](ClusterView& view) {
         detail::NodeId const id = view.named(command.words[0]).id;
         if (!view.is_silent(id)) {
             throw Problem("node '" + command.words[0] +
                           "' still beats; `drain` it, or end its process first");
         }
-        view.roster.remove(id, detail::Member::dead, "operator",
-                           detail::RealClock().wall_nanoseconds() / 1'000'000);
+        view.membership.remove(id, detail::Member::dead, "operator",
+                               detail::RealClock().wall_nanoseconds() / 1'000'000);
     });
 }
 
-int freeze(Command const& command)
+int pause_rebalancing(Command const& command)
 {
-    return change_roster(command, [](ClusterView& view) { view.roster.settings.is_frozen = true; });
+    return change_membership(
+        command, [](ClusterView& view) { view.membership.settings.is_rebalancing_paused = true; });
 }
 
-int unfreeze(Command const& command)
+int resume_rebalancing(Command const& command)
 {
-    return change_roster(command,
-                         [](ClusterView& view) { view.roster.settings.is_frozen = false; });
+    return change_membership(
+        command, [](ClusterView& view) { view.membership.settings.is_rebalancing_paused = false; });
 }
 
 } // namespace janus::tool

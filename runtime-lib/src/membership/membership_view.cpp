@@ -1,4 +1,4 @@
-#include "membership/roster.hpp"
+#include "membership/membership_view.hpp"
 
 #include <algorithm>
 
@@ -8,7 +8,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::uint32_t roster_format = 1;
+constexpr std::uint32_t view_format = 1;
 using Document = std::tuple<std::uint32_t, std::uint64_t, ClusterSettings, List<Member>>;
 
 } // namespace
@@ -30,61 +30,61 @@ std::uint32_t Member::revision_of(std::string_view type) const
     return 0;
 }
 
-std::optional<Roster> Roster::read(std::string_view document)
+std::optional<MembershipView> MembershipView::read(std::string_view document)
 {
     Option<Document> const found = document.empty() ? Document() : decode<Document>(document);
-    if (found.is_none() || std::get<0>(*found) > roster_format) {
+    if (found.is_none() || std::get<0>(*found) > view_format) {
         return std::nullopt;
     }
     auto const& [format, its_view, its_settings, all] = *found;
-    return Roster{its_view, its_settings, {all.begin(), all.end()}};
+    return MembershipView{its_view, its_settings, {all.begin(), all.end()}};
 }
 
-std::string Roster::document() const
+std::string MembershipView::document() const
 {
     List<Member> all;
     for (Member const& member : members) {
         all.push(member);
     }
-    return encode(Document(roster_format, view, settings, all)).unwrap();
+    return encode(Document(view_format, view, settings, all)).unwrap();
 }
 
-Member const* Roster::find(NodeId id) const
+Member const* MembershipView::find(NodeId id) const
 {
     auto const found = std::ranges::find(members, id, &Member::id);
     return found == members.end() ? nullptr : &*found;
 }
 
-Member* Roster::find(NodeId id)
+Member* MembershipView::find(NodeId id)
 {
     return const_cast<Member*>(std::as_const(*this).find(id));
 }
 
-Member const* Roster::named(std::string_view name) const
+Member const* MembershipView::named(std::string_view name) const
 {
     auto const found = std::ranges::find_if(
         members, [&](Member const& one) { return one.is_live() && one.name.view() == name; });
     return found == members.end() ? nullptr : &*found;
 }
 
-bool Roster::is_live(NodeId id) const
+bool MembershipView::is_live(NodeId id) const
 {
     Member const* const member = find(id);
     return member != nullptr && member->is_live();
 }
 
-bool Roster::is_active(NodeId id) const
+bool MembershipView::is_active(NodeId id) const
 {
     Member const* const member = find(id);
     return member != nullptr && member->status == Member::active;
 }
 
-std::size_t Roster::count(Member::Status status) const
+std::size_t MembershipView::count(Member::Status status) const
 {
     return static_cast<std::size_t>(std::ranges::count(members, status, &Member::status));
 }
 
-bool Roster::follows(Roster const& earlier) const
+bool MembershipView::follows(MembershipView const& earlier) const
 {
     return std::ranges::all_of(earlier.members, [this](Member const& member) {
         Member const* const now = find(member.id);
@@ -92,14 +92,14 @@ bool Roster::follows(Roster const& earlier) const
     });
 }
 
-void Roster::remove(NodeId id, Member::Status status, String reason, std::int64_t now)
+void MembershipView::remove(NodeId id, Member::Status status, String reason, std::int64_t now)
 {
     ++view;
     for (Member& member : members) {
         member.votes = member.votes.filter([id](NodeId voter) { return voter != id; });
     }
     // The dead are remembered apart from those that left: one of them may only be frozen.
-    if (count(status) >= most_members) {
+    if (count(status) >= max_members) {
         members.erase(std::ranges::min_element(members, {}, [status](Member const& member) {
             return std::pair(member.status != status, member.ended_at);
         }));

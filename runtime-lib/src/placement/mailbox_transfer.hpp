@@ -8,10 +8,11 @@
 
 namespace janus::detail {
 
-class Inheritance {
+class MailboxTransfer {
 public:
     // `epoch` is that of the former host.
-    Inheritance(RouteContext& context, std::uint64_t epoch) : context_(context), epoch_(epoch) {}
+    MailboxTransfer(RouteContext& context, std::uint64_t epoch) : context_(context), epoch_(epoch)
+    {}
 
     void add(OwnedEnvelope message) { messages_.push_back(std::move(message)); }
     // Not if the grain was elsewhere in between, and may have handled newer ones.
@@ -30,7 +31,7 @@ public:
 private:
     RouteContext& context_;
     std::uint64_t const epoch_;
-    std::shared_ptr<void const> const token_ = context_.placement.moves;
+    std::shared_ptr<void const> const token_ = context_.placement.migrations;
     std::vector<OwnedEnvelope> messages_;
 };
 

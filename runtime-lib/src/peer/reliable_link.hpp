@@ -12,7 +12,7 @@
 
 namespace janus::detail {
 
-class Session {
+class ReliableLink {
 public:
     // Frames gather until `flush`: one write for many is what makes messages cheap.
     template <class F> void send(F const& frame) { bytes_ += to_frame(frame); }
@@ -29,28 +29,28 @@ public:
 
     // Both sides have said hello; this is how much of ours has come. False if it can never have
     // been so much.
-    bool connect(std::unique_ptr<Stream> stream, std::uint64_t confirmed);
+    bool connect(std::unique_ptr<Stream> stream, std::uint64_t on_ack);
     void disconnect() noexcept { stream_ = nullptr; }
     bool is_connected() const noexcept { return stream_ != nullptr; }
 
     // One of the other side's, which counts.
     void count_received(Frame const& frame) noexcept { received_ += frame.size(); }
     std::uint64_t received() const noexcept { return received_; }
-    std::uint64_t to_confirm() const noexcept { return stream_ ? received_ - told_ : 0; }
+    std::uint64_t bytes_to_ack() const noexcept { return stream_ ? received_ - ack_sent_ : 0; }
     // False if there can never have been so much.
-    bool confirmed(std::uint64_t count);
-    std::size_t unconfirmed() const noexcept { return bytes_.size() - confirmed_; }
+    bool on_ack(std::uint64_t count);
+    std::size_t unacked_bytes() const noexcept { return bytes_.size() - acked_bytes_; }
     // Bytes since its beginning.
     std::uint64_t end() const noexcept { return dropped_ + bytes_.size(); }
 
 private:
     std::unique_ptr<Stream> stream_;
     std::string bytes_;
-    std::uint64_t dropped_ = 0; // before those
-    std::size_t confirmed_ = 0; // of those
+    std::uint64_t dropped_ = 0;   // before those
+    std::size_t acked_bytes_ = 0; // of those
     std::size_t written_ = 0;
     std::uint64_t received_ = 0;
-    std::uint64_t told_ = 0;
+    std::uint64_t ack_sent_ = 0;
 };
 
 } // namespace janus::detail

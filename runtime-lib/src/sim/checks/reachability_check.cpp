@@ -1,4 +1,4 @@
-#include "sim/checks/roll_call.hpp"
+#include "sim/checks/reachability_check.hpp"
 
 #include <janus/detail/message/asking.hpp>
 
@@ -20,8 +20,8 @@ struct Question {
 
 } // namespace
 
-void call_the_roll(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
-                   SimExecutor& executor, Verdict& verdict)
+void check_reachability(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
+                        SimExecutor& executor, Verdict& verdict)
 {
     std::vector<Question> open;
     for (Runtime* const node : nodes) {
@@ -35,14 +35,14 @@ void call_the_roll(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow>
             }
         }
     }
-    auto const all_have_answered = [](void* context) {
+    auto const all_have_replied = [](void* context) {
         auto& left = *static_cast<std::vector<Question>*>(context);
         while (!left.empty() && !left.back().is_open()) {
             left.pop_back();
         }
         return left.empty();
     };
-    if (!executor.run_until(all_have_answered, &open,
+    if (!executor.run_until(all_have_replied, &open,
                             verdict.clock.boot_nanoseconds() + seconds(30).nanoseconds())) {
         verdict.note("after healing, " + open.back().grain + " does not answer");
     }

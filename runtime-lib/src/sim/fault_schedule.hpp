@@ -6,6 +6,6 @@
 namespace janus::detail {
 
 // From now on. The first node, which runs the program, neither crashes nor drains.
-void plan_trouble(World& world, FaultKinds const& kinds, std::uint64_t seed);
+void schedule_faults(World& world, FaultKinds const& kinds, std::uint64_t seed);
 
 } // namespace janus::detail

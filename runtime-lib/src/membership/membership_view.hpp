@@ -61,8 +61,8 @@ struct Member {
 // What all members go by.
 struct ClusterSettings {
     String name;
-    std::int64_t patience = 0; // milliseconds without the store
-    bool is_frozen = false;    // no grain moves to even out the load
+    std::int64_t grace_period = 0;      // milliseconds without the store
+    bool is_rebalancing_paused = false; // no grain moves to even out the load
     // The last move that an operator asked for: its number, type, key and target.
     std::tuple<std::uint64_t, String, Bytes, NodeId> move;
 
@@ -70,21 +70,21 @@ struct ClusterSettings {
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("name", name);
-        archive& boost::serialization::make_nvp("patience", patience);
-        archive& boost::serialization::make_nvp("is_frozen", is_frozen);
+        archive& boost::serialization::make_nvp("patience", grace_period);
+        archive& boost::serialization::make_nvp("is_frozen", is_rebalancing_paused);
         archive& boost::serialization::make_nvp("move", move);
     }
 };
 
-struct Roster {
-    static constexpr std::size_t most_members = 64;
+struct MembershipView {
+    static constexpr std::size_t max_members = 64;
 
     std::uint64_t view = 0; // rises with every change but those of votes
     ClusterSettings settings;
     std::vector<Member> members; // the oldest first
 
     // Nothing if it is damaged or of a newer format. No bytes are an empty roster.
-    static std::optional<Roster> read(std::string_view document);
+    static std::optional<MembershipView> read(std::string_view document);
     std::string document() const;
 
     Member const* find(NodeId id) const;
@@ -96,12 +96,12 @@ struct Roster {
     std::size_t count(Member::Status status) const;
 
     // No member is missing, or has gone back to an earlier status.
-    bool follows(Roster const& earlier) const;
+    bool follows(MembershipView const& earlier) const;
 
     // Its votes go with it. Pointers to members are void afterwards.
     void remove(NodeId id, Member::Status status, String reason, std::int64_t now);
 
-    friend bool operator==(Roster const&, Roster const&) = default;
+    friend bool operator==(MembershipView const&, MembershipView const&) = default;
 };
 
 // What a node says of itself with each beat.
