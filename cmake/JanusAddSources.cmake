@@ -1,7 +1,7 @@
 # janus_add_sources(<target> SOURCES a.jan ... [MODULE_ROOT dir] [OPTIONS ...] [PROGRAM] [NO_MAIN]
 #                   [RELATIVE_PATHS])
 #
-# Compiles Janus sources into a target. docs/cmake.md explains the use; here is why it is built as
+# Compiles Janus sources into a target. docs/guides/cmake.md explains the use; here is why it is built as
 # it is:
 #
 # * The rule's output is a stamp. janusc leaves an unchanged .hpp or .cpp alone, so nothing is

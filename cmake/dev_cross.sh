@@ -1,4 +1,4 @@
-# `./dev test arm` and `./dev test macos`; docs/platforms.md says what they show. Sourced by `dev`.
+# `./dev test arm` and `./dev test macos`; docs/reference/platforms.md says what they show. Sourced by `dev`.
 
 cross_folder="$root/build/cross"
 

@@ -52,4 +52,4 @@ tell "A node that is told to end hands its grains over first, and no call fails.
 echo "    \$ kill ${process[c]}"
 kill "${process[c]}" && wait "${process[c]}"
 on a show
-tell "The program is examples/shop/main.jan. From here to many machines: docs/cluster.md."
+tell "The program is examples/shop/main.jan. From here to many machines: docs/guides/cluster.md."

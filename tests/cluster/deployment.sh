@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A node started as the unit and the manifest say behaves as they expect, and has the metrics that
-# docs/operating.md names.
+# docs/guides/operating.md names.
 source "$(dirname "$0")/setting.sh"
 unit=$root/examples/shop/shop.service manifest=$root/examples/shop/kubernetes.yaml
 here='s|/etc/shop/||; s|:7471|:0|; s|"\?8080"\?|0|'
@@ -51,7 +51,7 @@ end_node c KILL
 has_evicted() { curl -fs "$admin/metrics" | grep '^janus_evictions_total.* 1$' >/dev/null; }
 await has_evicted
 diff series_at_start <(series) || give_up "a series did not exist from the start"
-diff <(sed -n 's/^| `\(janus_[a-z_]*\).*/\1/p' "$root/docs/operating.md" | sort) \
+diff <(sed -n 's/^| `\(janus_[a-z_]*\).*/\1/p' "$root/docs/guides/operating.md" | sort) \
     <(curl -fs "$admin/metrics" | awk '$2 == "HELP" { print $3 }' | sort) ||
     give_up "the manual and the node name different metrics"
 expect 'janus_migrations_total{reason="requested",outcome="moved"} 1' curl -fs "$admin/metrics"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # An hour with the debugger, in a minute: stop in an arm, look at state and message, step, see who
-# waits for whom, and read a crash, in the process and in its core file. docs/debugging.md tells it.
+# waits for whom, and read a crash, in the process and in its core file. docs/guides/debugging.md tells it.
 set -uo pipefail
 . "$(dirname "$0")/../driver/expect.sh"
 export JANUS_CACHE_DIR=$work/cache

@@ -4,9 +4,9 @@ if(NOT TARGET janusc OR NOT TARGET janus_runtime)
   return()
 endif()
 
-file(GLOB pages CONFIGURE_DEPENDS
-  "${PROJECT_SOURCE_DIR}/README.md" "${PROJECT_SOURCE_DIR}/docs/*.md"
-  "${PROJECT_SOURCE_DIR}/docs/tour/*.md")
+file(GLOB_RECURSE pages CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/docs/*.md")
+list(FILTER pages EXCLUDE REGEX "/docs/decisions/")
+list(APPEND pages "${PROJECT_SOURCE_DIR}/README.md")
 foreach(page IN LISTS pages)
   cmake_path(RELATIVE_PATH page BASE_DIRECTORY "${PROJECT_SOURCE_DIR}" OUTPUT_VARIABLE name)
   string(REGEX REPLACE "^docs/" "" name "${name}")
@@ -14,7 +14,7 @@ foreach(page IN LISTS pages)
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/fences.sh" "$<TARGET_FILE:janusc>" "${page}")
 endforeach()
 
-foreach(page state.md operating.md tour/14-cluster.md)
+foreach(page guides/state.md guides/operating.md tutorial/tour/14-cluster.md)
   add_test(NAME "${JANUS_TEST_PREFIX}docs/commands of ${page}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/transcript.sh" "$<TARGET_FILE:janusc>"
             "${PROJECT_SOURCE_DIR}/docs/${page}")

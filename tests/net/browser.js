@@ -78,7 +78,7 @@ tests({
     await chat.end();
   },
   async "so does the chat of the tour"() {
-    const [, program, , page] = fs.readFileSync(`${__dirname}/../../docs/tour/15-sockets.md`, "utf8").split(/^```.*$/m);
+    const [, program, , page] = fs.readFileSync(`${__dirname}/../../docs/tutorial/tour/15-sockets.md`, "utf8").split(/^```.*$/m);
     const free = [net.createServer().listen(0), net.createServer().listen(0)];
     const [lines, web] = free.map((server) => server.address().port);
     free.forEach((server) => server.close());

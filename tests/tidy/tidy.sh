@@ -80,7 +80,7 @@ check_names() {
         /\.(cpp|hpp)$/ && $NF ~ /[A-Z-]/ { print $0 ":1: file names are snake_case" }'
 }
 
-# Which folders a folder may include besides itself; the arrows of docs/architecture.md. A folder
+# Which folders a folder may include besides itself; the arrows of docs/internals/architecture.md. A folder
 # stands for those in it, and the longest entry counts: a folder inside another may have one of its
 # own. So may a file, which then joins layers: it is where one calls the other. A second line for a
 # folder goes on with the first.
@@ -235,13 +235,13 @@ check_runtime_layers() {
         }'
 }
 
-# The table of folders in docs/architecture.md is the tree.
+# The table of folders in docs/internals/architecture.md is the tree.
 check_architecture() {
-    diff <(sed -n '/^## The library/,/^## How/s/^| \(`[^|]*\) |.*/\1/p' docs/architecture.md |
+    diff <(sed -n '/^## The library/,/^## How/s/^| \(`[^|]*\) |.*/\1/p' docs/internals/architecture.md |
         grep -o '`[a-z]*`' | tr -d '`' | sort) \
         <(find runtime-lib/src -mindepth 1 -maxdepth 1 -type d -printf '%f\n' | sort) |
-        sed -n -e 's|^< |docs/architecture.md:1: there is no folder runtime-lib/src/|p' \
-            -e 's|^> |docs/architecture.md:1: the table lacks runtime-lib/src/|p' || true
+        sed -n -e 's|^< |docs/internals/architecture.md:1: there is no folder runtime-lib/src/|p' \
+            -e 's|^> |docs/internals/architecture.md:1: the table lacks runtime-lib/src/|p' || true
 }
 
 check_layers() {

@@ -45,7 +45,7 @@ put runtime-lib/src/actor/public_upwards.cpp '#include <janus/grain.hpp>'
 put runtime-lib/src/actor/detail_upwards.cpp '#include <janus/detail/grain/grain_body.hpp>'
 put runtime-lib/src/actor/detail_downwards.cpp '#include <janus/detail/message/cell.hpp>'
 put runtime-lib/include/janus/reply.hpp '#include <janus/nursery.hpp>'
-put docs/architecture.md '## The library\n| `actor`, `seams` | |\n| `gone` | |\n## How'
+put docs/internals/architecture.md '## The library\n| `actor`, `seams` | |\n| `gone` | |\n## How'
 put transpiler/syntax/runtime.cpp '#include <janus/actor.hpp>'
 put transpiler/syntax/lexer.cpp '#include <tao/pegtl.hpp>'
 put transpiler/syntax/parser.cpp '#include <tao/pegtl.hpp>'
@@ -73,7 +73,7 @@ put templates/cpp/unused.cpp.in ''
 put transpiler/emit/user.cpp 'auto t = embedded_template("used.cpp.in");'
 
 expected='
-docs/architecture.md:1
+docs/internals/architecture.md:1
 runtime-lib/include/janus/actor.hpp:1
 runtime-lib/include/janus/reply.hpp:1
 runtime-lib/include/janus/text.hpp:1

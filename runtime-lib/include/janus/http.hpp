@@ -1,6 +1,7 @@
 #pragma once
-// HTTP/1.1 and WebSocket, client and server: Janus's `std.net.http`; see docs/net.md. What waits
-// holds no worker, and is awaited in an actor, a task or `main`. Times are in milliseconds.
+// HTTP/1.1 and WebSocket, client and server: Janus's `std.net.http`; see docs/guides/sockets.md.
+// What waits holds no worker, and is awaited in an actor, a task or `main`. Times are in
+// milliseconds.
 
 #include <janus/hash_map.hpp>
 #include <janus/json.hpp>

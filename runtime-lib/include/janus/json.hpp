@@ -2,8 +2,8 @@
 // JSON: Janus's `std.json`. A JsonValue is any JSON value, cheap to copy and never changed; objects
 // keep the order of their keys. `json_stringify` and `to_json` take any data: structs become
 // objects, lists and tuples arrays, maps objects, `null` null, cases without fields their name,
-// other cases an object with the case's name as its only key. docs/library.md has the full table.
-// Any thread may use them.
+// other cases an object with the case's name as its only key. docs/reference/library.md has the
+// full table. Any thread may use them.
 
 #include <array>
 #include <cstdint>

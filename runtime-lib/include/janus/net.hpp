@@ -1,6 +1,6 @@
 #pragma once
 // Sockets: Janus's `std.net`. A socket belongs to an actor, which gets what comes as messages; see
-// docs/net.md. Times are in milliseconds. Awaited in an actor, a task or `main`.
+// docs/guides/sockets.md. Times are in milliseconds. Awaited in an actor, a task or `main`.
 
 #include <array>
 #include <cstdint>

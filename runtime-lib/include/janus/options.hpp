@@ -13,7 +13,7 @@
 
 namespace janus {
 
-// See docs/cluster.md.
+// See docs/guides/cluster.md.
 struct ClusterOptions {
     // Empty: the node is alone, and the rest says nothing.
     std::string name;
@@ -54,7 +54,7 @@ struct Options {
     /// The `host:port` that serves /livez, /readyz and /metrics. If it is empty, there is none.
     std::string admin;
     /// The IP addresses and CIDR ranges of the reverse proxies whose headers HTTP servers believe.
-    /// If one is invalid, `http_listen` fails. See docs/proxies.md.
+    /// If one is invalid, `http_listen` fails. See docs/guides/proxies.md.
     List<String> trusted_proxies;
     /// Whether those proxies write the `Forwarded` header instead of the `X-Forwarded-` headers.
     bool uses_forwarded_header = false;

@@ -1,5 +1,5 @@
 #pragma once
-// What a node measures for Prometheus. docs/operating.md explains each metric to operators.
+// What a node measures for Prometheus. docs/guides/operating.md explains each metric to operators.
 
 #include "observe/metric_family.hpp"
 

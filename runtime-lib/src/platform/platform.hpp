@@ -1,7 +1,7 @@
 #pragma once
 // Everything that the runtime needs of the operating system beyond POSIX. The folder `linux`
 // implements it with the calls of Linux, and the folder `posix` does as well as it can without
-// them. Any thread may call these functions. See docs/platforms.md.
+// them. Any thread may call these functions. See docs/reference/platforms.md.
 
 #include <array>
 #include <atomic>

@@ -4,7 +4,7 @@
 //
 // A method that takes a function calls it for the elements in order, as they were when the method
 // was called, so the function may change the collection. If the function returns a Task, the method
-// returns a Task of its result. docs/library.md describes each method.
+// returns a Task of its result. docs/reference/library.md describes each method.
 
 #include <cstdint>
 #include <source_location>

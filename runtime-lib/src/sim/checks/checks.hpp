@@ -1,7 +1,7 @@
 #pragma once
 // Checks: the witness of all nodes of a simulated world. It hands what it hears to the checks in
-// this folder, one for each invariant; docs/simulator.md lists them. They know nothing of the
-// program, and keep their own books instead of asking the code that they check.
+// this folder, one for each invariant; docs/guides/simulator.md lists them. They know nothing of
+// the program, and keep their own books instead of asking the code that they check.
 
 #include <map>
 
