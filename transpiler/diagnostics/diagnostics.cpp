@@ -15,13 +15,13 @@ constexpr std::size_t max_kept_per_file = 1000;
 // A name may be a megabyte long; what is said about it is not. Cut between characters.
 void shorten(std::string& text)
 {
-    constexpr std::size_t longest = 1000;
-    if (text.size() <= longest) {
+    constexpr std::size_t max_bytes = 1000;
+    if (text.size() <= max_bytes) {
         return;
     }
     auto const inside = [&](std::size_t at) { return (text[at] & '\xC0') == '\x80'; };
-    std::size_t head = longest / 2;
-    std::size_t tail = text.size() - longest / 4;
+    std::size_t head = max_bytes / 2;
+    std::size_t tail = text.size() - max_bytes / 4;
     while (head > 0 && inside(head)) {
         --head;
     }

@@ -9,10 +9,10 @@ namespace janus::diagnostics {
 
 namespace {
 
-constexpr std::size_t far = 1000;
+constexpr std::size_t too_far = 1000;
 
 /// The name in other languages, and the names here. The first one that is a candidate is meant.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 34> elsewhere{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 34> foreign_names{{
     {"size", "len"},
     {"length", "len"},
     {"count", "len"},
@@ -65,7 +65,7 @@ std::size_t distance_between(std::string_view wanted, std::string_view candidate
     std::size_t const longer = std::max(wanted.size(), candidate.size());
     std::size_t const shorter = std::min(wanted.size(), candidate.size());
     if (wanted == candidate || shorter == 0 || longer - shorter > 2)
-        return far;
+        return too_far;
     if (longer > 1 && folded(wanted) == folded(candidate))
         return 1;
     std::size_t const distance = edit_distance(wanted, candidate);
@@ -75,11 +75,11 @@ std::size_t distance_between(std::string_view wanted, std::string_view candidate
     bool const other_word = longer <= 3 && another_letter; // `new`, `now`
     bool const too_short = shorter < 2 && wanted.front() != wanted.back();
     if (distance == 1)
-        return too_short || other_word ? far : 1;
+        return too_short || other_word ? too_far : 1;
     // Letters only left out or only added say more than changed ones: `sqroot`, `sqrt`.
     bool const alike = shorter > 5 || (shorter > 3 && longer - shorter == 2);
     bool const same_start = folded(wanted).substr(0, 1) == folded(candidate).substr(0, 1);
-    return distance == 2 && alike && same_start ? 2 : far;
+    return distance == 2 && alike && same_start ? 2 : too_far;
 }
 
 /// How many letters at the start and the end are the same.
@@ -91,10 +91,10 @@ std::size_t shared_ends(std::string_view left, std::string_view right)
            static_cast<std::size_t>(end.first - left.rbegin());
 }
 
-std::string_view known_elsewhere(std::string_view wanted,
-                                 std::vector<std::string_view> const& candidates)
+std::string_view equivalent_of_foreign_name(std::string_view wanted,
+                                            std::vector<std::string_view> const& candidates)
 {
-    for (auto const& [foreign, here] : elsewhere)
+    for (auto const& [foreign, here] : foreign_names)
         if (foreign == wanted &&
             std::find(candidates.begin(), candidates.end(), here) != candidates.end())
             return here;
@@ -130,15 +130,15 @@ std::size_t edit_distance(std::string_view left, std::string_view right)
 std::string_view nearest_name(std::string_view wanted,
                               std::vector<std::string_view> const& candidates)
 {
-    constexpr std::size_t longest_compared = 64;
-    if (wanted.empty() || wanted.size() > longest_compared)
+    constexpr std::size_t max_name_length = 64;
+    if (wanted.empty() || wanted.size() > max_name_length)
         return {};
     std::string_view nearest;
-    std::size_t best = far;
+    std::size_t best = too_far;
     std::size_t best_shared = 0;
     for (std::string_view candidate : candidates) {
         std::size_t const distance = distance_between(wanted, candidate);
-        if (distance == far || distance > best)
+        if (distance == too_far || distance > best)
             continue;
         std::size_t const shared = shared_ends(wanted, candidate);
         // The last part makes the answer the same whatever the order of the candidates.
@@ -149,7 +149,7 @@ std::string_view nearest_name(std::string_view wanted,
             best_shared = shared;
         }
     }
-    return nearest.empty() ? known_elsewhere(wanted, candidates) : nearest;
+    return nearest.empty() ? equivalent_of_foreign_name(wanted, candidates) : nearest;
 }
 
 std::string_view nearest_name(std::string_view wanted,

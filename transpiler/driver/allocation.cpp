@@ -16,13 +16,13 @@ namespace {
 using ListNumber = std::size_t;
 constexpr std::size_t header_size = sizeof(ListNumber);
 // On macOS for ARM, `new` promises more than the alignment of std::max_align_t.
-constexpr std::size_t grain = __STDCPP_DEFAULT_NEW_ALIGNMENT__;
-static_assert(grain == 2 * header_size);
+constexpr std::size_t alignment = __STDCPP_DEFAULT_NEW_ALIGNMENT__;
+static_assert(alignment == 2 * header_size);
 constexpr ListNumber list_count = 64;
-constexpr ListNumber large = list_count; // from malloc, with `grain` bytes in front
-constexpr std::size_t piece_size = std::size_t{256} << 10;
+constexpr ListNumber large = list_count; // from malloc, with `alignment` bytes in front
+constexpr std::size_t slab_size = std::size_t{256} << 10;
 // With huge pages, a small program would pay for clearing memory that it never touches.
-constexpr std::size_t bytes_of_a_small_program = std::size_t{4} << 20;
+constexpr std::size_t huge_page_threshold = std::size_t{4} << 20;
 
 struct FreeBlock {
     FreeBlock* next;
@@ -31,7 +31,7 @@ struct FreeBlock {
 struct Lists {
     std::array<FreeBlock*, list_count> free{};
     char* unused = nullptr; // the rest of the newest piece
-    char* piece_end = nullptr;
+    char* slab_end = nullptr;
     std::size_t fetched = 0; // bytes from malloc
 };
 thread_local Lists lists;
@@ -49,27 +49,27 @@ void* from_malloc(std::size_t size)
     if (made == nullptr)
         throw std::bad_alloc();
     lists.fetched += size;
-    if (lists.fetched > bytes_of_a_small_program)
+    if (lists.fetched > huge_page_threshold)
         janus::platform::prefer_huge_pages(made);
     return made;
 }
 
 void* make_large(std::size_t size)
 {
-    if (size > SIZE_MAX - grain)
+    if (size > SIZE_MAX - alignment)
         throw std::bad_alloc();
-    void* const block = static_cast<char*>(from_malloc(size + grain)) + grain;
+    void* const block = static_cast<char*>(from_malloc(size + alignment)) + alignment;
     list_of(block) = large;
     return block;
 }
 
-void* cut(ListNumber list)
+void* cut_from_slab(ListNumber list)
 {
-    std::size_t const size = header_size + list * grain + header_size;
-    if (static_cast<std::size_t>(lists.piece_end - lists.unused) < size) {
-        char* const piece = static_cast<char*>(from_malloc(piece_size));
-        lists.unused = piece + grain - header_size; // so that blocks are aligned
-        lists.piece_end = piece + piece_size;
+    std::size_t const size = header_size + list * alignment + header_size;
+    if (static_cast<std::size_t>(lists.slab_end - lists.unused) < size) {
+        char* const slab = static_cast<char*>(from_malloc(slab_size));
+        lists.unused = slab + alignment - header_size; // so that blocks are aligned
+        lists.slab_end = slab + slab_size;
     }
     void* const block = lists.unused + header_size;
     lists.unused += size;
@@ -81,12 +81,12 @@ void* cut(ListNumber list)
 
 void* operator new(std::size_t size)
 {
-    ListNumber const list = (size + header_size - 1) / grain;
+    ListNumber const list = (size + header_size - 1) / alignment;
     if (list >= list_count)
         return make_large(size);
     FreeBlock* const known = lists.free[list];
     if (known == nullptr)
-        return cut(list);
+        return cut_from_slab(list);
     lists.free[list] = known->next;
     return known;
 }
@@ -97,7 +97,7 @@ void operator delete(void* block) noexcept
         return;
     ListNumber const list = list_of(block);
     if (list == large)
-        return std::free(static_cast<char*>(block) - grain);
+        return std::free(static_cast<char*>(block) - alignment);
     auto* const known = static_cast<FreeBlock*>(block);
     known->next = lists.free[list];
     lists.free[list] = known;

@@ -13,8 +13,9 @@ int precompile_for_installation()
     if (auto const* const error = std::get_if<ToolchainError>(&found))
         return fail(error->text);
     try {
-        std::string const said = install_precompiled_header(std::get<Toolchain>(found));
-        return said.empty() ? 0 : fail("cannot compile the runtime's headers:\n" + said);
+        std::string const tool_output = install_precompiled_header(std::get<Toolchain>(found));
+        return tool_output.empty() ? 0
+                                   : fail("cannot compile the runtime's headers:\n" + tool_output);
     } catch (std::filesystem::filesystem_error const& error) {
         return fail("cannot write to '" + error.path1().string() + "': " + error.code().message() +
                     "; run this as the owner of the installation");

@@ -333,12 +333,12 @@ std::vector<std::string> split_program_arguments(std::vector<std::string>& argum
     auto const mark = std::find(arguments.begin(), arguments.end(), "--");
     if (mark == arguments.end())
         return {};
-    std::vector<std::string> behind(mark + 1, arguments.end());
+    std::vector<std::string> after_mark(mark + 1, arguments.end());
     arguments.erase(mark, arguments.end());
-    return behind;
+    return after_mark;
 }
 
-Finished wrong_use(std::string const& text, std::string const& command)
+EarlyExit usage_error(std::string const& text, std::string const& command)
 {
     std::string const help = command.empty() ? "janusc --help" : "janusc " + command + " --help";
     return {2, "", "janusc: error: " + text + "\nSee `" + help + "`.\n"};
@@ -351,17 +351,17 @@ bool is_command(CLI::App const& app, std::string const& word)
 }
 
 /// The mistakes everybody makes once.
-std::optional<Finished> missing_command(CLI::App const& app,
-                                        std::vector<std::string> const& arguments)
+std::optional<EarlyExit> missing_command(CLI::App const& app,
+                                         std::vector<std::string> const& arguments)
 {
     if (arguments.empty())
-        return wrong_use("no command; to run a program: janusc run FILE.jan", "");
+        return usage_error("no command; to run a program: janusc run FILE.jan", "");
     if (arguments.front().ends_with(".jan"))
-        return wrong_use("'" + arguments.front() + "' is no command; to run it: janusc run " +
-                             arguments.front(),
-                         "");
+        return usage_error("'" + arguments.front() + "' is no command; to run it: janusc run " +
+                               arguments.front(),
+                           "");
     if (!arguments.front().starts_with("-") && !is_command(app, arguments.front()))
-        return wrong_use("there is no command '" + arguments.front() + "'", "");
+        return usage_error("there is no command '" + arguments.front() + "'", "");
     return std::nullopt;
 }
 
@@ -387,7 +387,7 @@ std::optional<std::string> apply(OptionWords const& words, CommandLine& line)
     bool const runs_tests = line.command == Command::test || words.tests;
     options.load.emit_imports = line.command == Command::run || line.command == Command::test ||
                                 line.command == Command::build;
-    options.tables_apart = options.load.emit_imports && line.mode == BuildMode::quick;
+    options.separate_tables = options.load.emit_imports && line.mode == BuildMode::quick;
     options.analyze.separate_modules =
         line.command == Command::compile || line.command == Command::emit;
     // `check` looks into the tests too.
@@ -411,7 +411,7 @@ std::optional<std::string> apply(OptionWords const& words, CommandLine& line)
     return std::nullopt;
 }
 
-std::variant<CommandLine, Finished> parse_arguments(std::vector<std::string> arguments)
+std::variant<CommandLine, EarlyExit> parse_arguments(std::vector<std::string> arguments)
 {
     CommandLine line;
     OptionWords words;
@@ -431,36 +431,36 @@ std::variant<CommandLine, Finished> parse_arguments(std::vector<std::string> arg
     add_cache(app, line);
     add_tools(app, line, words.diagnostics);
 
-    if (auto const finished = missing_command(app, arguments))
-        return *finished;
+    if (auto const early_exit = missing_command(app, arguments))
+        return *early_exit;
     line.program_arguments = split_program_arguments(arguments);
     std::string const command = arguments.front();
     try {
         std::reverse(arguments.begin(), arguments.end()); // as CLI11 wants them
         app.parse(arguments);
     } catch (CLI::CallForVersion const& version) {
-        return Finished{0, std::string{version.what()} + "\n", ""};
+        return EarlyExit{0, std::string{version.what()} + "\n", ""};
     } catch (CLI::CallForHelp const&) {
-        return Finished{0, app.help(), ""};
+        return EarlyExit{0, app.help(), ""};
     } catch (CLI::ParseError const& error) {
         std::string text = error.what();
         if (command == "run" && dynamic_cast<CLI::ExtrasError const*>(&error) != nullptr)
             text += "\nOptions of the program stand behind --.";
         bool const known = is_command(app, command);
-        return wrong_use(text, known ? command : "");
+        return usage_error(text, known ? command : "");
     }
     if (auto const problem = apply(words, line))
-        return wrong_use(*problem, command);
+        return usage_error(*problem, command);
     return line;
 }
 
 } // namespace
 
-std::variant<CommandLine, Finished> parse_command_line(std::vector<std::string> arguments)
+std::variant<CommandLine, EarlyExit> parse_command_line(std::vector<std::string> arguments)
 {
     auto parsed = parse_arguments(arguments);
-    if (auto* const finished = std::get_if<Finished>(&parsed))
-        finished->error = without_passwords(finished->error, arguments);
+    if (auto* const early_exit = std::get_if<EarlyExit>(&parsed))
+        early_exit->error = without_passwords(early_exit->error, arguments);
     return parsed;
 }
 

@@ -54,14 +54,14 @@ struct CommandLine {
 };
 
 /// janusc has said what there was to say and ends with this code.
-struct Finished {
+struct EarlyExit {
     int exit_code = 0;
     std::string output; // for standard output
     std::string error;  // for standard error
 };
 
 /// `arguments` without the program's own name.
-[[nodiscard]] std::variant<CommandLine, Finished> parse_command_line(
+[[nodiscard]] std::variant<CommandLine, EarlyExit> parse_command_line(
     std::vector<std::string> arguments);
 
 } // namespace janus::driver

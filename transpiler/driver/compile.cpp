@@ -31,7 +31,7 @@ GenerateOptions generate_options(Loaded const& loaded, Options const& options)
     chosen.lowering.wrap = options.analyze.wrap;
     chosen.lowering.main = !options.load.no_main;
     chosen.lowering.tests = options.analyze.tests && options.test_main;
-    chosen.tables_apart = options.tables_apart;
+    chosen.separate_tables = options.separate_tables;
     chosen.tool_version = JANUS_VERSION;
     chosen.source_path = [&](source::SourceFile const& source) {
         return source_path(source, loaded, options);

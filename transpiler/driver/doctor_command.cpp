@@ -74,7 +74,7 @@ void check_compiler(Checkup& checkup, Toolchain const& toolchain)
         fmt::format("install g++ {} or clang {}, or a later one; JANUS_CXX names another compiler",
                     oldest_gcc, oldest_clang);
     std::string const subject = fmt::format("C++ compiler {}", toolchain.compiler);
-    std::optional<CompilerVersion> const version = ask_compiler(toolchain.compiler);
+    std::optional<CompilerVersion> const version = query_compiler(toolchain.compiler);
     if (!version) {
         checkup.require(subject, fmt::format("it does not run as g++ or clang; {}", hint));
     } else if (version->major < (version->is_clang ? oldest_clang : oldest_gcc)) {

@@ -17,7 +17,7 @@ namespace janus::driver {
 
 namespace {
 
-enum class Outcome { fine, changed, faulty, unusable };
+enum class Outcome { fine, changed, syntax_errors, unusable };
 
 /// `-`: standard input, which goes to standard output.
 constexpr std::string_view standard_input = "-";
@@ -43,7 +43,7 @@ Outcome format_file(std::string const& path, bool check_only)
     ast::Module const module = syntax::parse(file, problems);
     if (problems.has_errors() || !module.complete) {
         std::cerr << diagnostics::render_text(problems, sources);
-        return Outcome::faulty;
+        return Outcome::syntax_errors;
     }
     std::string const formatted = syntax::format(file, module);
     if (path == standard_input && !check_only) {

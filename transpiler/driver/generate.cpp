@@ -26,7 +26,7 @@ std::vector<GeneratedModule> generate(semantics::Program const& program,
                                                  : module->path + ".jan.cpp";
         emit::UnitText text =
             emit::emit(unit, sources, lines, options.tool_version,
-                       options.tables_apart ? emit::Tables::apart : emit::Tables::in_source);
+                       options.separate_tables ? emit::Tables::apart : emit::Tables::in_source);
         generated.push_back(
             {module->path, std::move(text.header), std::move(text.source), std::move(text.tables)});
     }

@@ -16,8 +16,8 @@ namespace janus::driver {
 
 struct GenerateOptions {
     lowering::LowerOptions lowering;
-    bool line_directives = true; // off: --no-line
-    bool tables_apart = false;   // see emit::Tables
+    bool line_directives = true;  // off: --no-line
+    bool separate_tables = false; // see emit::Tables
     std::string tool_version;
     /// How `#line` spells a source file; unset: its path as given.
     std::function<std::string(source::SourceFile const&)> source_path;

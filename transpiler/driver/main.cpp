@@ -76,10 +76,10 @@ int main(int argc, char** argv)
 {
     try {
         auto parsed = parse_command_line({argv + 1, argv + argc});
-        if (auto const* const finished = std::get_if<Finished>(&parsed)) {
-            std::cout << finished->output << std::flush;
-            std::cerr << finished->error << std::flush;
-            return finished->exit_code;
+        if (auto const* const early_exit = std::get_if<EarlyExit>(&parsed)) {
+            std::cout << early_exit->output << std::flush;
+            std::cerr << early_exit->error << std::flush;
+            return early_exit->exit_code;
         }
         return run(std::get<CommandLine>(parsed));
     } catch (Interrupted const&) {

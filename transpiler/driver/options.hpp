@@ -20,10 +20,10 @@ struct Options {
     semantics::AnalyzeOptions analyze;
     diagnostics::Policy policy;
     Goal goal = Goal::check;
-    std::string out_folder;      // where the texts will lie; empty: nowhere yet
-    bool line_directives = true; // --no-line
-    bool test_main = false;      // the program runs its tests
-    bool tables_apart = false;   // see emit::Tables
+    std::string out_folder;       // where the texts will lie; empty: nowhere yet
+    bool line_directives = true;  // --no-line
+    bool test_main = false;       // the program runs its tests
+    bool separate_tables = false; // see emit::Tables
     LinePaths line_paths = LinePaths::as_given;
 };
 

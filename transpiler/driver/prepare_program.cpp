@@ -47,7 +47,7 @@ std::string run_key(CommandLine const& line, Toolchain const& toolchain)
 }
 
 /// Why the program cannot do what it is built for; empty if it can.
-std::string nothing_to_do(CommandLine const& line, semantics::Program const& program)
+std::string missing_entry_point(CommandLine const& line, semantics::Program const& program)
 {
     auto const any = [&](auto const& has) {
         return std::any_of(program.modules.begin(), program.modules.end(), has);
@@ -96,14 +96,14 @@ Inputs inputs_of(Loaded const& loaded, LoadOptions const& load)
 }
 
 // The note of a run: its inputs, the program's entry, and its warnings, which are printed again.
-std::optional<PreparedProgram> recall_run(BuildCache const& cache, std::string const& name)
+std::optional<PreparedProgram> find_cached_run(BuildCache const& cache, std::string const& name)
 {
-    std::istringstream note{cache.find_note(name).value_or("")};
+    std::istringstream cached{cache.find_text(name).value_or("")};
     PreparedProgram program;
-    program.inputs = Inputs::read(note);
+    program.inputs = Inputs::read(cached);
     std::string entry;
     std::string warnings;
-    if (note >> entry >> std::quoted(warnings) && program.inputs.are_unchanged())
+    if (cached >> entry >> std::quoted(warnings) && program.inputs.are_unchanged())
         program.executable = cached_program(cache, entry);
     if (!program.executable)
         return std::nullopt;
@@ -121,14 +121,14 @@ PreparedProgram prepare_program(CommandLine const& line)
         return {std::nullopt, fail(error->text), inputs_of({}, line.options.load)};
     Toolchain const& toolchain = std::get<Toolchain>(found);
     std::string const name = "run-" + run_key(line, toolchain);
-    if (auto const known = recall_run(cache, name))
+    if (auto const known = find_cached_run(cache, name))
         return *known;
 
     auto const result = compile(Disk{}, line.options);
     Inputs inputs = inputs_of(result->loaded, line.options.load);
     if (int const code = report(*result, line.json))
         return {std::nullopt, code, inputs};
-    if (std::string const problem = nothing_to_do(line, *result->program); !problem.empty()) {
+    if (std::string const problem = missing_entry_point(line, *result->program); !problem.empty()) {
         std::cerr << "janusc: error: " << problem << std::endl;
         return {std::nullopt, 1, inputs};
     }
@@ -137,10 +137,10 @@ PreparedProgram prepare_program(CommandLine const& line)
     std::cerr << built.messages << std::flush;
     inputs.add(built.headers);
     if (built.executable && !built.entry.empty()) {
-        std::ostringstream note;
-        note << inputs.text() << built.entry << '\n'
-             << std::quoted(report_text(*result, line.json));
-        cache.keep_note(name, note.str());
+        std::ostringstream cached;
+        cached << inputs.text() << built.entry << '\n'
+               << std::quoted(report_text(*result, line.json));
+        cache.store_text(name, cached.str());
     }
     cache.trim();
     return {built.executable, 1, inputs};

@@ -36,7 +36,7 @@ int debug(fs::path const& program, std::vector<std::string> const& arguments)
                                    "--args",
                                    file};
     words.insert(words.end(), arguments.begin(), arguments.end());
-    return fail(become("gdb", words));
+    return fail(exec_program("gdb", words));
 }
 
 int start(CommandLine const& line, Executable const& program)
@@ -52,9 +52,9 @@ int start(CommandLine const& line, Executable const& program)
     arguments.insert(arguments.end(), line.program_arguments.begin(), line.program_arguments.end());
     if (line.mode == BuildMode::debug)
         return debug(program.path(), arguments);
-    static_cast<void>(become(program.path(), arguments));
+    static_cast<void>(exec_program(program.path(), arguments));
     // Somebody may have cleared the cache at this very moment.
-    return fail(become(program.path(), arguments));
+    return fail(exec_program(program.path(), arguments));
 }
 
 } // namespace

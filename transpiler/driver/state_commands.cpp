@@ -14,10 +14,10 @@ namespace janus::driver {
 
 namespace {
 
-int become_tool(CommandLine const& line, Words const& operands)
+int exec_tool(CommandLine const& line, Words const& operands)
 {
-    return fail(become(program_folder() / "janus-state",
-                       joined({line.json ? "json" : "text", line.action}, operands)) +
+    return fail(exec_program(program_folder() / "janus-state",
+                             joined({line.json ? "json" : "text", line.action}, operands)) +
                 "; it comes with the Janus runtime");
 }
 
@@ -48,7 +48,7 @@ int state_command(CommandLine const& line)
 {
     if (!line.store.empty())
         ::setenv("JANUS_STORE", line.store.c_str(), 1);
-    return become_tool(line, line.operands);
+    return exec_tool(line, line.operands);
 }
 
 int schema_command(CommandLine const& line)
@@ -69,7 +69,7 @@ int schema_command(CommandLine const& line)
         ::lseek(held, 0, SEEK_SET); // on macOS, all who open that path share one position
         file = path;
     }
-    return become_tool(line, files);
+    return exec_tool(line, files);
 }
 
 } // namespace janus::driver

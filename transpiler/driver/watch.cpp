@@ -17,20 +17,20 @@ namespace {
 
 // Reading a program's files ten times a second costs nothing to speak of, and unlike inotify it
 // works with every editor's way to save, and on folders shared with containers.
-constexpr int look_milliseconds = 100;
+constexpr int poll_milliseconds = 100;
 // Twice the time that an actor may take to stop by default.
 constexpr int stop_milliseconds = 10'000;
 
-std::sig_atomic_t volatile told_to_end = 0;
-std::sig_atomic_t volatile terminal_told_program = 0;
+std::sig_atomic_t volatile stop_requested = 0;
+std::sig_atomic_t volatile program_got_terminal_signal = 0;
 
 void end_on_signals()
 {
     struct sigaction action {};
     action.sa_flags = SA_SIGINFO | SA_RESTART;
     action.sa_sigaction = [](int signal, siginfo_t* info, void*) {
-        told_to_end = 1;
-        terminal_told_program = signal == SIGINT && platform::is_from_terminal(*info);
+        stop_requested = 1;
+        program_got_terminal_signal = signal == SIGINT && platform::is_from_terminal(*info);
     };
     for (int const signal : {SIGINT, SIGTERM, SIGHUP})
         ::sigaction(signal, &action, nullptr);
@@ -41,7 +41,7 @@ void pause_for(int milliseconds)
     ::poll(nullptr, 0, milliseconds);
 }
 
-void say(std::string const& text)
+void print_status(std::string const& text)
 {
     std::cerr << "janusc: " + text + "\n" << std::flush;
 }
@@ -82,11 +82,11 @@ private:
     void stop()
     {
         // A second signal would end it without its `on_stop`s.
-        if (is_running() && !terminal_told_program)
+        if (is_running() && !program_got_terminal_signal)
             ::kill(pid_, SIGTERM);
         for (int waited = 0; is_running() && !end(); waited += 5) {
             if (waited == stop_milliseconds) {
-                say("the program does not stop and is killed");
+                print_status("the program does not stop and is killed");
                 ::kill(pid_, SIGKILL);
             }
             pause_for(5);
@@ -103,22 +103,22 @@ int watch(std::function<PreparedProgram()> const& prepare,
 {
     end_on_signals();
     WatchedProgram running;
-    for (bool first = true; !told_to_end; first = false) {
+    for (bool first = true; !stop_requested; first = false) {
         PreparedProgram const program = prepare();
-        if (told_to_end)
+        if (stop_requested)
             break;
         if (program.executable) {
             if (!first)
-                say("starting again");
+                print_status("starting again");
             running.restart([&] { return start(*program.executable); });
         } else {
-            say(running.is_running() ? "the old program runs on; waiting for a change"
-                                     : "waiting for a change");
+            print_status(running.is_running() ? "the old program runs on; waiting for a change"
+                                              : "waiting for a change");
         }
-        while (!told_to_end && program.inputs.are_unchanged()) {
+        while (!stop_requested && program.inputs.are_unchanged()) {
             if (auto const how = running.end())
-                say("ended (" + *how + "); waiting for a change");
-            pause_for(look_milliseconds);
+                print_status("ended (" + *how + "); waiting for a change");
+            pause_for(poll_milliseconds);
         }
         pause_for(20); // some editors empty a file before they write it
     }

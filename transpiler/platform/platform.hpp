@@ -25,7 +25,7 @@ namespace janus::platform {
 [[nodiscard]] timespec modification_time(struct stat const& status);
 
 /// Returns how many processes can run at once, which is at least 1.
-[[nodiscard]] std::size_t processor_count();
+[[nodiscard]] std::size_t cpu_count();
 
 /// Asks the system to send SIGTERM to this process when its parent ends, if the system can do so.
 void terminate_with_parent();

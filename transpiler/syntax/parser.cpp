@@ -34,15 +34,15 @@ public:
     {
         for (auto const offset : damaged) {
             damaged_lines_.insert(file.position(offset).line);
-            cut_short_ = cut_short_ || offset >= last_token_begin();
+            is_truncated_ = is_truncated_ || offset >= last_token_begin();
         }
     }
 
     std::unordered_set<std::string_view> lost()
     {
-        bool const all_is_well = input_.errors().empty() && damaged_lines_.empty();
-        return all_is_well ? std::unordered_set<std::string_view>{}
-                           : lost_names(list_, file_.text(), input_.skipped());
+        bool const has_no_errors = input_.errors().empty() && damaged_lines_.empty();
+        return has_no_errors ? std::unordered_set<std::string_view>{}
+                             : lost_names(list_, file_.text(), input_.skipped());
     }
 
     /// Problems found before the tokens came to be as they are.
@@ -141,10 +141,10 @@ private:
         auto& errors = input_.errors();
         for (; reported_ < errors.size(); ++reported_) {
             auto const& error = errors[reported_];
-            bool const echo = damaged(error.token) ||
-                              (error.opening != no_token && damaged(error.opening)) ||
-                              (cut_short_ && list_.kinds[error.token] == TokenKind::end_of_file);
-            if (!echo) {
+            bool const is_follow_on =
+                damaged(error.token) || (error.opening != no_token && damaged(error.opening)) ||
+                (is_truncated_ && list_.kinds[error.token] == TokenKind::end_of_file);
+            if (!is_follow_on) {
                 diagnostics_.add(describe(error, file_, list_));
                 if (literal_before_block(error.token, list_) != 0) {
                     // The rest of the line was read as the block.
@@ -180,7 +180,7 @@ private:
     std::vector<std::uint32_t> names_spelled_end_;
     std::vector<diagnostics::Diagnostic> layout_errors_;
     std::set<std::uint32_t> damaged_lines_;
-    bool cut_short_ = false; // an unclosed comment or string swallowed the rest of the file
+    bool is_truncated_ = false; // an unclosed comment or string swallowed the rest of the file
     std::size_t reported_ = 0;
 };
 
@@ -231,10 +231,10 @@ void read_repaired(source::SourceFile const& file, Lexed const& lexed, Arena& ar
         return errors;
     };
     // A repaired line may show the next mistake.
-    constexpr std::size_t max_rounds = 4;
+    constexpr std::size_t max_passes = 4;
     auto words = best_tokens;
     auto errors = best.errors;
-    for (std::size_t round = 0; round < max_rounds; ++round) {
+    for (std::size_t pass = 0; pass < max_passes; ++pass) {
         auto next = repair_words(words, file.text(), errors);
         if (next.errors.size() == words.errors.size()) {
             break;
@@ -242,8 +242,8 @@ void read_repaired(source::SourceFile const& file, Lexed const& lexed, Arena& ar
         words = std::move(next);
         errors = attempt(words);
     }
-    for (std::size_t known = best.cost + 1, round = 0; best.cost < known && round < max_rounds;
-         ++round) {
+    for (std::size_t known = best.cost + 1, pass = 0; best.cost < known && pass < max_passes;
+         ++pass) {
         known = best.cost;
         attempt(repair_blocks(best_tokens, file.text(), best.errors));
     }

@@ -29,8 +29,8 @@ std::string found_text(std::uint32_t token, source::SourceFile const& file, Toke
         return "the end of the line"; // added by a repair
     }
     auto text = file.text({file.id(), where.begin, where.end});
-    constexpr std::size_t longest = 40;
-    text = text.substr(0, std::min(text.find('\n'), longest));
+    constexpr std::size_t max_bytes = 40;
+    text = text.substr(0, std::min(text.find('\n'), max_bytes));
     return "`" + std::string(text) + "`";
 }
 

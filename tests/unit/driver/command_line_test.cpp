@@ -15,11 +15,11 @@ static CommandLine parsed(Arguments const& arguments)
     return std::get<CommandLine>(result);
 }
 
-static Finished finished(Arguments const& arguments)
+static EarlyExit finished(Arguments const& arguments)
 {
     auto result = parse_command_line(arguments);
-    REQUIRE(std::holds_alternative<Finished>(result));
-    return std::get<Finished>(result);
+    REQUIRE(std::holds_alternative<EarlyExit>(result));
+    return std::get<EarlyExit>(result);
 }
 
 TEST_CASE("the build's call of compile is understood")

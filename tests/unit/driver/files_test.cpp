@@ -85,7 +85,7 @@ TEST_CASE("the cache finds what it was given, and keeps the first of two")
     TemporaryFolder const work = cache.work_folder();
     for (char const* const text : {"1", "2"}) {
         REQUIRE_FALSE(replace_file(work.path() / text / "file", text));
-        CHECK(read_whole(cache.keep("program-1", work.path() / text) / "file") == text);
+        CHECK(read_whole(cache.store("program-1", work.path() / text) / "file") == text);
     }
     auto const found = cache.find("program-1");
     REQUIRE(found);
@@ -105,7 +105,7 @@ TEST_CASE("the cache forgets what was not used for longest, and only beyond its 
     };
     for (int index = 0; index < 4; ++index) {
         fs::path const entry = folder.path() / "entry" / name(index);
-        cache.keep_note(name(index), std::string(300, 'x'));
+        cache.store_text(name(index), std::string(300, 'x'));
         age(entry, std::chrono::hours{10 - index});
     }
     // Using an entry makes it young.

@@ -159,7 +159,7 @@ std::optional<fs::path> BuildCache::find(std::string const& name) const
     return entry;
 }
 
-fs::path BuildCache::keep(std::string const& name, fs::path const& finished) const
+fs::path BuildCache::store(std::string const& name, fs::path const& finished) const
 {
     if (replace_file(finished / "checksum", checksum_of(finished)))
         return finished;
@@ -175,19 +175,19 @@ void BuildCache::remove(std::string const& name) const
     fs::remove_all(folder_ / "entry" / name, ignored);
 }
 
-std::optional<std::string> BuildCache::find_note(std::string const& name) const
+std::optional<std::string> BuildCache::find_text(std::string const& name) const
 {
     std::optional<fs::path> const entry = find(name);
     return entry ? read_whole(*entry / "note") : std::nullopt;
 }
 
-void BuildCache::keep_note(std::string const& name, std::string const& text) const
+void BuildCache::store_text(std::string const& name, std::string const& text) const
 {
     remove(name);
     try {
         TemporaryFolder const work = work_folder();
         if (!replace_file(work.path() / "entry" / "note", text))
-            keep(name, work.path() / "entry");
+            store(name, work.path() / "entry");
     } catch (fs::filesystem_error const&) { // the next run does without
     }
 }

@@ -47,12 +47,12 @@ public:
     [[nodiscard]] std::optional<std::filesystem::path> find(std::string const& name) const;
     /// Moves a finished folder in, and says where it is now: where it was, if it could not be kept
     /// or somebody else was faster.
-    std::filesystem::path keep(std::string const& name,
-                               std::filesystem::path const& finished) const;
+    std::filesystem::path store(std::string const& name,
+                                std::filesystem::path const& finished) const;
     void remove(std::string const& name) const;
     /// Entries of one text, which a later one replaces. Failing to keep one is no error.
-    [[nodiscard]] std::optional<std::string> find_note(std::string const& name) const;
-    void keep_note(std::string const& name, std::string const& text) const;
+    [[nodiscard]] std::optional<std::string> find_text(std::string const& name) const;
+    void store_text(std::string const& name, std::string const& text) const;
 
     /// For building, on the same file system. Throws as TemporaryFolder does.
     [[nodiscard]] TemporaryFolder work_folder() const { return TemporaryFolder{folder_ / "work"}; }

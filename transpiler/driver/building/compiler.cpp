@@ -53,7 +53,7 @@ std::vector<fs::path> find_programs(std::string const& name)
     return found;
 }
 
-std::optional<CompilerVersion> ask_compiler(std::string const& command)
+std::optional<CompilerVersion> query_compiler(std::string const& command)
 {
     ChildProcess preprocessor{{command, "-dM", "-E", "-x", "c++", "/dev/null"}, "."};
     if (preprocessor.finish() != 0)
@@ -67,13 +67,13 @@ std::optional<CompilerVersion> ask_compiler(std::string const& command)
     return std::nullopt;
 }
 
-std::optional<CompilerVersion> recall_or_ask_compiler(std::string const& command,
-                                                      BuildCache const& cache)
+std::optional<CompilerVersion> query_compiler_cached(std::string const& command,
+                                                     BuildCache const& cache)
 {
     std::vector<fs::path> const files = find_programs(command);
     // What a script runs can change while the script does not.
     if (files.empty() || is_script(files.front()))
-        return ask_compiler(command);
+        return query_compiler(command);
     ContentHash hash;
     hash.add_status(files.front());
     // A link to ccache runs the next program of the same name.
@@ -81,13 +81,13 @@ std::optional<CompilerVersion> recall_or_ask_compiler(std::string const& command
         hash.add_status(namesake);
     std::string const name = "compiler-" + hash.text();
 
-    std::istringstream note{cache.find_note(name).value_or("")};
-    if (CompilerVersion known; note >> known.is_clang >> known.major >> known.minor)
+    std::istringstream cached{cache.find_text(name).value_or("")};
+    if (CompilerVersion known; cached >> known.is_clang >> known.major >> known.minor)
         return known;
-    std::optional<CompilerVersion> const reply = ask_compiler(command);
+    std::optional<CompilerVersion> const reply = query_compiler(command);
     if (reply && !cache.prepare())
-        cache.keep_note(name,
-                        fmt::format("{:d} {} {}\n", reply->is_clang, reply->major, reply->minor));
+        cache.store_text(name,
+                         fmt::format("{:d} {} {}\n", reply->is_clang, reply->major, reply->minor));
     return reply;
 }
 

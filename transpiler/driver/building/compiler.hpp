@@ -25,11 +25,11 @@ struct CompilerVersion {
 [[nodiscard]] std::vector<std::filesystem::path> find_programs(std::string const& name);
 
 /// Runs the preprocessor of `command`. Returns nothing if that fails or is neither g++ nor clang.
-[[nodiscard]] std::optional<CompilerVersion> ask_compiler(std::string const& command);
+[[nodiscard]] std::optional<CompilerVersion> query_compiler(std::string const& command);
 
-/// Returns what `ask_compiler` does, but remembers the reply in `cache` until the compiler's file
+/// Returns what `query_compiler` does, but remembers the reply in `cache` until the compiler's file
 /// changes, because asking takes longer than starting a cached program.
-[[nodiscard]] std::optional<CompilerVersion> recall_or_ask_compiler(std::string const& command,
-                                                                    BuildCache const& cache);
+[[nodiscard]] std::optional<CompilerVersion> query_compiler_cached(std::string const& command,
+                                                                   BuildCache const& cache);
 
 } // namespace janus::driver

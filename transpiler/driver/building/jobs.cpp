@@ -44,7 +44,7 @@ struct RunningJob {
     ChildProcess process;
 };
 
-std::list<RunningJob>::iterator first_to_end(std::list<RunningJob>& running)
+std::list<RunningJob>::iterator wait_for_first_exit(std::list<RunningJob>& running)
 {
     std::vector<pollfd> outputs;
     for (RunningJob const& one : running)
@@ -73,25 +73,24 @@ std::string run_jobs(std::span<Job> jobs, std::filesystem::path const& folder)
 {
     Progress const progress;
     std::list<RunningJob> running;
-    std::string complaints;
+    std::string failure_output;
     while (!jobs.empty() || !running.empty()) {
-        for (; !jobs.empty() && running.size() < platform::processor_count();
-             jobs = jobs.subspan(1))
+        for (; !jobs.empty() && running.size() < platform::cpu_count(); jobs = jobs.subspan(1))
             running.emplace_back(jobs.front(), folder);
         progress.show(running.front().job.title, running.size() - 1 + jobs.size());
-        auto const ended = first_to_end(running);
+        auto const ended = wait_for_first_exit(running);
         int const code = ended->process.wait();
         if (code == 128 + SIGINT)
             throw Interrupted{};
         ended->job.succeeded = code == 0;
-        std::string said = ended->process.output();
-        if (said.empty())
-            said = "cannot run '" + ended->job.command.front() + "'\n";
-        if (!ended->job.succeeded && complaints.find(said) == std::string::npos)
-            complaints += said;
+        std::string tool_output = ended->process.output();
+        if (tool_output.empty())
+            tool_output = "cannot run '" + ended->job.command.front() + "'\n";
+        if (!ended->job.succeeded && failure_output.find(tool_output) == std::string::npos)
+            failure_output += tool_output;
         running.erase(ended);
     }
-    return complaints;
+    return failure_output;
 }
 
 } // namespace janus::driver

@@ -26,8 +26,8 @@ std::string precompile(Toolchain const& toolchain, fs::path const& folder)
     header.command =
         joined(header.command, {"runtime.pch", "-fpch-instantiate-templates", "-fpch-codegen"});
     Job code{title, joined(compiler, {"-g0", "-c", "runtime.pch", "-o", "runtime.o"})};
-    std::string const said = run_jobs({&header, 1}, folder);
-    return said.empty() ? run_jobs({&code, 1}, folder) : said;
+    std::string const tool_output = run_jobs({&header, 1}, folder);
+    return tool_output.empty() ? run_jobs({&code, 1}, folder) : tool_output;
 }
 
 Words flags_for(Toolchain const& toolchain, fs::path const& folder)
@@ -68,9 +68,9 @@ std::string prelink(Toolchain const& toolchain, fs::path const& folder)
                                             "runtime.so"))};
     job.command = joined(joined(job.command, code_in(toolchain, folder)),
                          joined(toolchain.link_flags, toolchain.fast_link_flags));
-    std::string const said = run_jobs({&job, 1}, folder);
+    std::string const tool_output = run_jobs({&job, 1}, folder);
     fs::remove(folder / "runtime.o");
-    return said;
+    return tool_output;
 }
 
 } // namespace
@@ -89,28 +89,28 @@ PrecompiledHeader find_precompiled_header(Toolchain const& toolchain, BuildCache
         return header_in(toolchain, *folder);
     if (!precompile(toolchain, work / name).empty())
         return without;
-    return header_in(toolchain, cache.keep(name, work / name));
+    return header_in(toolchain, cache.store(name, work / name));
 }
 
 void discard_precompiled_header(Toolchain const& toolchain, BuildCache const& cache)
 {
     cache.remove("precompiled-" + toolchain.compile_identity);
-    cache.keep_note("stale-" + toolchain.identity, "");
+    cache.store_text("stale-" + toolchain.identity, "");
 }
 
 std::string install_precompiled_header(Toolchain const& toolchain)
 {
     TemporaryFolder const work{toolchain.folder};
-    std::string said = precompile(toolchain, work.path() / "made");
-    if (said.empty())
-        said = prelink(toolchain, work.path() / "made");
-    if (said.empty()) {
+    std::string tool_output = precompile(toolchain, work.path() / "made");
+    if (tool_output.empty())
+        tool_output = prelink(toolchain, work.path() / "made");
+    if (tool_output.empty()) {
         fs::path const installed = toolchain.precompiled();
         fs::remove_all(installed.parent_path());
         fs::create_directory(installed.parent_path());
         fs::rename(work.path() / "made", installed);
     }
-    return said;
+    return tool_output;
 }
 
 } // namespace janus::driver

@@ -106,7 +106,8 @@ std::filesystem::path Executable::path() const
     return platform::path_of_descriptor(descriptor);
 }
 
-std::string become(std::filesystem::path const& program, std::vector<std::string> const& arguments)
+std::string exec_program(std::filesystem::path const& program,
+                         std::vector<std::string> const& arguments)
 {
     std::vector<std::string> words{program.string()};
     words.insert(words.end(), arguments.begin(), arguments.end());

@@ -54,7 +54,7 @@ private:
 
 /// Becomes that program: same process, so its exit code, signals and streams are its own. Comes
 /// back, with the reason, only if that fails.
-[[nodiscard]] std::string become(std::filesystem::path const& program,
-                                 std::vector<std::string> const& arguments);
+[[nodiscard]] std::string exec_program(std::filesystem::path const& program,
+                                       std::vector<std::string> const& arguments);
 
 } // namespace janus::driver

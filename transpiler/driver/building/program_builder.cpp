@@ -16,36 +16,40 @@ namespace {
 namespace fs = std::filesystem;
 
 /// The X of "fatal error: X: No such file or directory"; both compilers say it so or as 'X'.
-std::string missing_header(std::string const& said)
+std::string missing_header(std::string const& tool_output)
 {
     constexpr std::string_view sign = "fatal error: ";
-    std::size_t const begin = said.find(sign);
-    std::size_t const end = said.find_first_of("\n", begin);
-    std::string const line = begin == std::string::npos ? "" : said.substr(begin, end - begin);
+    std::size_t const begin = tool_output.find(sign);
+    std::size_t const end = tool_output.find_first_of("\n", begin);
+    std::string const line =
+        begin == std::string::npos ? "" : tool_output.substr(begin, end - begin);
     bool const missing = line.find("No such file") != std::string::npos ||
                          line.find("file not found") != std::string::npos;
     return missing ? line.substr(sign.size(), line.find_first_of(": ", sign.size()) - sign.size())
                    : std::string{};
 }
 
-std::string refused(std::string const& tool, std::string const& what, std::string const& said)
+std::string failure_message(std::string const& tool, std::string const& what,
+                            std::string const& tool_output)
 {
-    if (std::string const header = missing_header(said); !header.empty())
+    if (std::string const header = missing_header(tool_output); !header.empty())
         return "janusc: error[C0003]: the C++ header " + header +
                " of a `use cpp` was not found; CPLUS_INCLUDE_PATH says where else to look\n";
-    if (said.starts_with("cannot run '"))
-        return "janusc: error[C0003]: " + said + "`janusc doctor` says what this machine lacks\n";
+    if (tool_output.starts_with("cannot run '"))
+        return "janusc: error[C0003]: " + tool_output +
+               "`janusc doctor` says what this machine lacks\n";
     return "janusc: error[C0003]: '" + tool + "' failed while " + what +
-           "; unless an `extern` does not match its header this is a fault of janusc\n" + said;
+           "; unless an `extern` does not match its header this is a fault of janusc\n" +
+           tool_output;
 }
 
 /// One attempt. Throws std::filesystem::filesystem_error where its folders fail it.
 class Build {
 public:
-    /// Without `shortcuts`: no precompiled header, and the compiler's own linker.
+    /// Without `use_fast_path`: no precompiled header, and the compiler's own linker.
     Build(Toolchain const& toolchain, BuildCache const& cache,
-          std::vector<GeneratedFile> const& files, Words const& include_folders, bool shortcuts)
-        : toolchain_(toolchain), cache_(cache), files_(files), shortcuts_(shortcuts),
+          std::vector<GeneratedFile> const& files, Words const& include_folders, bool use_fast_path)
+        : toolchain_(toolchain), cache_(cache), files_(files), use_fast_path_(use_fast_path),
           work_(cache.work_folder())
     {
         for (std::string const& folder : include_folders)
@@ -55,7 +59,7 @@ public:
         std::istringstream more{variable && has_foreign_headers() ? variable : ""};
         for (std::string folder; std::getline(more, folder, ':');)
             foreign_flags_.push_back("-I" + (fs::current_path() / folder).string());
-        if (shortcuts)
+        if (use_fast_path)
             header_ = find_precompiled_header(toolchain, cache, work_.path());
     }
 
@@ -112,12 +116,12 @@ private:
 
     // Which headers a module has is known only when it has been compiled. So a note lists them with
     // their content, and the object is named by both.
-    bool recall(Module& module) const
+    bool find_cached_object(Module& module) const
     {
         if (has_foreign_headers()) {
-            std::istringstream note{cache_.find_note("headers-" + module.key).value_or("")};
-            module.headers = Inputs::read(note);
-            if (!note || !module.headers.are_unchanged())
+            std::istringstream cached{cache_.find_text("headers-" + module.key).value_or("")};
+            module.headers = Inputs::read(cached);
+            if (!cached || !module.headers.are_unchanged())
                 return false;
         }
         module.folder = cache_.find(module.entry()).value_or("");
@@ -143,11 +147,11 @@ private:
         }
     }
 
-    void keep(Module& module) const
+    void store(Module& module) const
     {
         if (has_foreign_headers())
-            cache_.keep_note("headers-" + module.key, module.headers.text());
-        module.folder = cache_.keep(module.entry(), module.folder);
+            cache_.store_text("headers-" + module.key, module.headers.text());
+        module.folder = cache_.store(module.entry(), module.folder);
     }
 
     [[nodiscard]] Job compile_job(Module const& module) const
@@ -177,23 +181,24 @@ private:
         std::vector<Module*> missing;
         std::vector<Job> jobs;
         for (Module& module : modules_) {
-            if (recall(module))
+            if (find_cached_object(module))
                 continue;
             fs::create_directory(module.folder = work_.path() / module.key);
             missing.push_back(&module);
             jobs.push_back(compile_job(module));
         }
-        std::string const said = run_jobs(jobs, sources());
+        std::string const tool_output = run_jobs(jobs, sources());
         for (std::size_t i = 0; i < missing.size(); ++i) {
             read_headers(*missing[i]);
             if (jobs[i].succeeded && is_reusable_)
-                keep(*missing[i]);
+                store(*missing[i]);
         }
         for (Module const& module : modules_)
             built_.headers.add(module.headers);
-        if (!said.empty())
-            built_.messages = refused(toolchain_.compiler, "compiling the generated code", said);
-        return said.empty();
+        if (!tool_output.empty())
+            built_.messages =
+                failure_message(toolchain_.compiler, "compiling the generated code", tool_output);
+        return tool_output.empty();
     }
 
     void link()
@@ -209,22 +214,22 @@ private:
         if ((built_.executable = cached_program(cache_, entry)))
             return;
         job.command = joined(job.command, header_.link_flags);
-        if (shortcuts_)
+        if (use_fast_path_)
             job.command = joined(job.command, toolchain_.fast_link_flags);
         fs::path const folder = work_.path() / entry;
         fs::create_directory(folder);
-        std::string const said = run_jobs({&job, 1}, folder);
-        if (said.empty())
+        std::string const tool_output = run_jobs({&job, 1}, folder);
+        if (tool_output.empty())
             built_.executable =
-                Executable::open((is_reusable_ ? cache_.keep(entry, folder) : folder) / "program");
+                Executable::open((is_reusable_ ? cache_.store(entry, folder) : folder) / "program");
         if (!built_.executable)
-            built_.messages = refused(toolchain_.linker, "linking", said);
+            built_.messages = failure_message(toolchain_.linker, "linking", tool_output);
     }
 
     Toolchain const& toolchain_;
     BuildCache const& cache_;
     std::vector<GeneratedFile> const& files_;
-    bool const shortcuts_;
+    bool const use_fast_path_;
     TemporaryFolder const work_;
     Words foreign_flags_;
     PrecompiledHeader header_{{}, toolchain_.link_flags};
@@ -236,15 +241,15 @@ private:
 /// In the cache or, if that is null, in one of its own that is gone afterwards.
 BuiltProgram attempt(Toolchain const& toolchain, BuildCache const* cache,
                      std::vector<GeneratedFile> const& files, Words const& include_folders,
-                     bool shortcuts)
+                     bool use_fast_path)
 {
     try {
         if (cache)
-            return Build{toolchain, *cache, files, include_folders, shortcuts}.run();
+            return Build{toolchain, *cache, files, include_folders, use_fast_path}.run();
         TemporaryFolder const folder{fs::temp_directory_path()};
         BuildCache const own{folder.path(), 0};
         static_cast<void>(own.prepare()); // the build notices if it failed
-        BuiltProgram built = Build{toolchain, own, files, include_folders, shortcuts}.run();
+        BuiltProgram built = Build{toolchain, own, files, include_folders, use_fast_path}.run();
         built.entry.clear();
         return built;
     } catch (fs::filesystem_error const& error) {

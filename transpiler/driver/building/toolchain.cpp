@@ -119,7 +119,7 @@ public:
     }
 
     /// False if the line is none of this format's.
-    bool take(std::string const& line)
+    bool parse(std::string const& line)
     {
         if (line.empty())
             return true;
@@ -127,13 +127,13 @@ public:
         if (space == std::string::npos)
             return false;
         std::string const key = line.substr(0, space);
-        return take(key, line.substr(space + 1));
+        return parse(key, line.substr(space + 1));
     }
 
     Toolchain toolchain;
 
 private:
-    bool take(std::string const& key, std::string const& value)
+    bool parse(std::string const& key, std::string const& value)
     {
         if (key == "compiler") {
             toolchain.compiler = toolchain.linker = value;
@@ -155,17 +155,17 @@ private:
             if (key == "include")
                 toolchain.include_folders.emplace_back(folder);
         } else if (key == "link") {
-            take_link(value);
+            add_link_item(value);
         } else if (key == "static") {
             if (toolchain.mode == BuildMode::release_static)
-                take_link(value);
+                add_link_item(value);
         } else {
             return false;
         }
         return true;
     }
 
-    void take_link(std::string const& value)
+    void add_link_item(std::string const& value)
     {
         if (value.starts_with("-")) {
             toolchain.link_flags.push_back(value);
@@ -199,8 +199,8 @@ void apply_environment(Toolchain& toolchain)
 void identify(Toolchain& toolchain, BuildCache const* cache)
 {
     // A compiler that does not reply fails in the build, which shows what it printed.
-    CompilerVersion const version = (cache ? recall_or_ask_compiler(toolchain.compiler, *cache)
-                                           : ask_compiler(toolchain.compiler))
+    CompilerVersion const version = (cache ? query_compiler_cached(toolchain.compiler, *cache)
+                                           : query_compiler(toolchain.compiler))
                                         .value_or(CompilerVersion{});
     toolchain.is_clang = version.is_clang;
     ContentHash hash;
@@ -253,7 +253,7 @@ std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode, BuildCach
     Reader reader{fs::absolute(file), mode};
     std::istringstream lines{*text};
     for (std::string line; std::getline(lines, line);)
-        if (!reader.take(line))
+        if (!reader.parse(line))
             return ToolchainError{"'" + file.string() + "' has a line that says nothing: " + line};
     if (std::string problem = link_problem(reader.toolchain, file); !problem.empty())
         return ToolchainError{std::move(problem)};

@@ -32,7 +32,7 @@ timespec modification_time(struct stat const& status)
     return status.st_mtim;
 }
 
-std::size_t processor_count()
+std::size_t cpu_count()
 {
     cpu_set_t allowed;
     return ::sched_getaffinity(0, sizeof allowed, &allowed) == 0

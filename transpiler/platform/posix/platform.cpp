@@ -60,7 +60,7 @@ int open_anonymous_file()
     return descriptor;
 }
 
-std::size_t processor_count()
+std::size_t cpu_count()
 {
     return std::max(std::thread::hardware_concurrency(), 1U);
 }

@@ -186,7 +186,7 @@ bool Indentation::ends_parameters(std::uint32_t last) const
 }
 
 // The line before ended where its statement cannot end.
-bool Indentation::ends_open(std::uint32_t last) const
+bool Indentation::leaves_statement_open(std::uint32_t last) const
 {
     switch (kind(last)) {
     case T::comma:
@@ -218,7 +218,7 @@ bool Indentation::continues(std::uint32_t first) const
     if (first < 2) {
         return false;
     }
-    return begins_operator(first) || ends_open(first - 2);
+    return begins_operator(first) || leaves_statement_open(first - 2);
 }
 
 std::uint32_t Indentation::before(std::uint32_t first) const
@@ -239,29 +239,29 @@ std::uint32_t Indentation::next_line(std::uint32_t first, std::uint32_t last)
         top().shared_do = false;
     }
     std::uint32_t level = inside();
-    bool const goes_on = continues(first) && kind(first) != T::word_child;
+    bool const is_continuation = continues(first) && kind(first) != T::word_child;
     if (closes(first) || middle_else(first) || (opener && top().shared_do)) {
         bool const both = shared_end(first) && frames_.size() > 1;
         level = both ? frames_[frames_.size() - 2].base : top().base;
     } else if (opener && (head_open_ || top().list_head || after_arrow(first))) {
         level = top().list_head ? top().head_level : line_level_;
-    } else if (goes_on) {
+    } else if (is_continuation) {
         level = line_level_ + 1;
     } else {
         line_level_ = level;
         top().list_head = top().match_head = head_open_ = false;
     }
-    if (!goes_on) {
+    if (!is_continuation) {
         head_statement_ = heads_block(first);
     }
     // A block belongs to the `if` or `while` above, wherever its condition was broken.
     bool const headed = head_statement_ || head_open_;
-    std::uint32_t const base = goes_on && headed ? line_level_ : level;
+    std::uint32_t const base = is_continuation && headed ? line_level_ : level;
     for (std::uint32_t token = first; token < last; ++token) {
         advance(token, base);
     }
     if (!frames_.empty() && frames_.back().base == level && last > first) {
-        line_level_ = goes_on ? line_level_ : level;
+        line_level_ = is_continuation ? line_level_ : level;
     }
     return level;
 }

@@ -50,7 +50,7 @@ private:
     [[nodiscard]] bool heads_block(std::uint32_t token) const;
     [[nodiscard]] bool continues(std::uint32_t first) const;
     [[nodiscard]] bool ends_parameters(std::uint32_t last) const;
-    [[nodiscard]] bool ends_open(std::uint32_t last) const;
+    [[nodiscard]] bool leaves_statement_open(std::uint32_t last) const;
     [[nodiscard]] bool begins_operator(std::uint32_t first) const;
     [[nodiscard]] bool arm(std::uint32_t first) const;
     /// The line begins with the body of an arm.

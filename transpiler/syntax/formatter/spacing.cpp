@@ -141,8 +141,8 @@ void Spacing::classify_bar(std::uint32_t token)
     if (roles_[token] != Role::other) {
         return;
     }
-    bool const after_operand =
-        token > 0 && !first_on_line(token) && ends_operand(token - 1) && !bars_name(token);
+    bool const after_operand = token > 0 && !first_on_line(token) && ends_operand(token - 1) &&
+                               !encloses_block_parameter(token);
     if (after_operand || ((first_on_line(token) || follows_match(token)) && arm_line(token))) {
         roles_[token] = Role::infix;
         return;
@@ -178,7 +178,7 @@ bool Spacing::follows_match(std::uint32_t token) const
 }
 
 // `nursery(limit: 2) |n| do`: a binary `|` never stands before a block.
-bool Spacing::bars_name(std::uint32_t token) const
+bool Spacing::encloses_block_parameter(std::uint32_t token) const
 {
     return token + 3 < list_.size() && is_name(kind(token + 1)) && kind(token + 2) == T::bar &&
            opens_block(kind(token + 3));
@@ -317,7 +317,7 @@ bool Spacing::might_fuse(std::uint32_t token) const
 }
 
 // Where a space, or none, may mean something: before an opening bracket after an operand.
-bool Spacing::keeps_choice(std::uint32_t token) const
+bool Spacing::keeps_original_spacing(std::uint32_t token) const
 {
     auto const before = kind(token - 1);
     auto const here = kind(token);
@@ -374,7 +374,7 @@ bool Spacing::space_before(std::uint32_t token) const
     if (before == T::comma || before == T::semicolon) {
         return true;
     }
-    if (keeps_choice(token)) {
+    if (keeps_original_spacing(token)) {
         return list_.spaced(token);
     }
     if (here == T::colon || role == Role::slice_colon || last == Role::slice_colon) {

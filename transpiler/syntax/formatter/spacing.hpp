@@ -40,12 +40,12 @@ private:
     [[nodiscard]] bool ends_operand(std::uint32_t token) const;
     [[nodiscard]] bool first_on_line(std::uint32_t token) const;
     [[nodiscard]] bool follows_match(std::uint32_t token) const;
-    [[nodiscard]] bool bars_name(std::uint32_t token) const;
+    [[nodiscard]] bool encloses_block_parameter(std::uint32_t token) const;
     [[nodiscard]] bool arm_line(std::uint32_t token) const;
     [[nodiscard]] bool in_annotation(std::uint32_t name) const;
     [[nodiscard]] bool might_fuse(std::uint32_t token) const;
     [[nodiscard]] bool around_brackets(std::uint32_t token, bool& space) const;
-    [[nodiscard]] bool keeps_choice(std::uint32_t token) const;
+    [[nodiscard]] bool keeps_original_spacing(std::uint32_t token) const;
     [[nodiscard]] TokenKind kind(std::uint32_t token) const { return list_.kinds[token]; }
 
     TokenList const& list_;

@@ -152,12 +152,12 @@ struct actor_members {
                 break;
             }
             bool const receive_here = receive_ahead(in);
-            bool const go_on =
+            bool const matched =
                 seen
                     ? Control<actor_member>::template match<Apply, required, Action, Control>(in)
                     : !foreign(in) && Control<member_or_error>::template match<Apply, required,
                                                                                Action, Control>(in);
-            if (!go_on) {
+            if (!matched) {
                 in.restore(last);
                 break;
             }

@@ -175,9 +175,9 @@ struct argument_end : check<argument_end_ahead> {};
 /// `(String, ?i64)`, `([]u8, bool)`: no tuple of values has these tokens in these places.
 inline bool tuple_type_ahead(TokenInput const& in)
 {
-    constexpr std::uint32_t longest = 64;
+    constexpr std::uint32_t max_lookahead = 64;
     int depth = 0;
-    for (std::uint32_t at = 0; at < longest && in.kind() == T::paren_open; ++at) {
+    for (std::uint32_t at = 0; at < max_lookahead && in.kind() == T::paren_open; ++at) {
         bool const first = in.kind(at) == T::paren_open || in.kind(at) == T::comma;
         T const next = in.kind(at + 1);
         if (first && (next == T::question || next == T::keyword_fn ||
@@ -196,7 +196,7 @@ inline bool tuple_type_ahead(TokenInput const& in)
 struct value_or_type {
     using rule_t = value_or_type;
     using subs_t = pegtl::type_list<expression, type>;
-    static constexpr std::uint32_t longest_type = 64;
+    static constexpr std::uint32_t max_type_tokens = 64;
 
     template <pegtl::apply_mode Apply, pegtl::rewind_mode Mode, template <class...> class Action,
               template <class...> class Control>
@@ -211,7 +211,7 @@ struct value_or_type {
         auto const start = in.cursor();
         bool const value =
             Control<expression>::template match<Apply, required, Action, Control>(in);
-        bool const longer = in.token() - start.token > longest_type;
+        bool const longer = in.token() - start.token > max_type_tokens;
         if (value && (longer || argument_end_ahead(in))) {
             return true;
         }

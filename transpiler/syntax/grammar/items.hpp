@@ -85,7 +85,7 @@ struct item_recovery {
     {
         auto const start = in.token();
         auto index = start;
-        if (goes_on_at_declaration(in, error))
+        if (resume_at_declaration(in, error))
             return true;
         bool const declaration = declaration_ahead(in) || in.kind() == T::at;
         do {

@@ -38,9 +38,9 @@ inline int block_change(TokenInput const& in, std::uint32_t index)
 /// Whether the `else` stands in `let Some(v) = f() else return`, where it closes no branch.
 inline bool let_else_at(TokenInput const& in, std::uint32_t index)
 {
-    constexpr std::uint32_t longest_line = 200; // else a line of nonsense would take for ever
+    constexpr std::uint32_t max_line_tokens = 200; // else a line of nonsense would take for ever
     for (auto const from = index; !in.list().first_on_line(index);) {
-        if (from - --index > longest_line)
+        if (from - --index > max_line_tokens)
             return false;
         auto const kind = in.kind_at(index);
         if (kind == T::keyword_if || kind == T::keyword_do || kind == T::word_then ||
@@ -148,7 +148,7 @@ struct head_recovery {
 };
 
 /// The token found instead begins a declaration: nothing is lost by going on there.
-inline bool goes_on_at_declaration(TokenInput& in, SyntaxError const& error)
+inline bool resume_at_declaration(TokenInput& in, SyntaxError const& error)
 {
     bool const found = error.token > in.token() && in.list().first_on_line(error.token) &&
                        declaration_at(in, error.token);
@@ -163,7 +163,7 @@ template <bool (*Begins)(TokenInput const&, std::uint32_t)> struct member_recove
     {
         auto const start = in.token();
         auto index = start;
-        if (goes_on_at_declaration(in, error))
+        if (resume_at_declaration(in, error))
             return true;
         while (in.kind_at(index) != T::end_of_file) {
             index = skip_statement(in, index);

@@ -136,10 +136,10 @@ void Lexer::close_bracket(TokenKind kind)
     auto const opening = static_cast<TokenKind>(static_cast<int>(kind) - 1);
     std::size_t const floor = in_hole() ? holes_.back().open_brackets : 0;
     // Unclosed brackets inside are given up; the search is bounded to stay linear.
-    constexpr std::size_t max_given_up = 64;
-    std::size_t given_up = 0;
-    for (std::size_t at = open_brackets_.size(); at > floor && given_up < max_given_up;
-         ++given_up) {
+    constexpr std::size_t max_unclosed = 64;
+    std::size_t unclosed = 0;
+    for (std::size_t at = open_brackets_.size(); at > floor && unclosed < max_unclosed;
+         ++unclosed) {
         --at;
         std::uint32_t const index = open_brackets_[at];
         if (list.kinds[index] == opening) {

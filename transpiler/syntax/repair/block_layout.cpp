@@ -69,9 +69,9 @@ bool understood_without_do(T kind)
 
 } // namespace
 
-void BlockRepair::mend(Chunk const& chunk)
+void BlockRepair::repair_chunk(Chunk const& chunk)
 {
-    surplus_ = chunk.surplus;
+    balance_ = chunk.balance;
     open_.clear();
     head_ = no_token;
     for (auto token = chunk.first; token < chunk.last; ++token) {
@@ -106,15 +106,15 @@ void BlockRepair::begin_line(std::uint32_t token)
 {
     auto const indent = grammar::indentation(in_, token);
     bool const declaration = declares(token) || kind(token) == T::at;
-    while (declaration && surplus_ > 0 && !open_.empty() && open_.back().indent >= indent) {
+    while (declaration && balance_ > 0 && !open_.empty() && open_.back().indent >= indent) {
         close_before(open_.back());
         open_.pop_back();
     }
-    bool const goes_on = closes(token) || kind(token) == T::keyword_else || kind(token) == T::bar ||
-                         kind(token) == T::dot;
+    bool const is_continuation = closes(token) || kind(token) == T::keyword_else ||
+                                 kind(token) == T::bar || kind(token) == T::dot;
     for (auto& block : open_) {
         bool const next_arm = kind(token) == T::bar && kind(block.line) == T::bar;
-        if ((!goes_on || next_arm) && block.dedent == 0 && block.indent >= indent)
+        if ((!is_continuation || next_arm) && block.dedent == 0 && block.indent >= indent)
             block.dedent = result_.list.size();
     }
     line_ = token;
@@ -125,18 +125,18 @@ void BlockRepair::begin_line(std::uint32_t token)
 void BlockRepair::take(std::uint32_t token)
 {
     note_head(token);
-    if (kind(token) == T::newline && !(token > 0 && belated_else(token - 1))) {
+    if (kind(token) == T::newline && !(token > 0 && is_end_before_else(token - 1))) {
         end_line(token);
         copy(token);
     } else if (opens(token)) {
         open(token);
         copy(token);
-    } else if (belated_else(token)) {
+    } else if (is_end_before_else(token)) {
         drop(token);
         // The line break behind it goes as well: there is one before.
         report(Code::P0001, "must stand on the line of `end`");
         result_.errors.back().complete = true;
-    } else if (token > 0 && kind(token) == T::newline && belated_else(token - 1)) {
+    } else if (token > 0 && kind(token) == T::newline && is_end_before_else(token - 1)) {
         drop(token);
     } else if (closes(token)) {
         close(token);
@@ -211,7 +211,7 @@ bool BlockRepair::superfluous(std::uint32_t token) const
 {
     if (open_.empty())
         return true;
-    if (surplus_ >= 0)
+    if (balance_ >= 0)
         return false;
     return first_on_line(token) ? grammar::indentation(in_, token) > open_.back().indent
                                 : open_.back().line != line_;
@@ -223,12 +223,12 @@ bool BlockRepair::confirm_missing_opener(std::uint32_t token)
     while (!open_.empty() && open_.back().head != no_token) {
         auto const missing = open_.back();
         open_.pop_back();
-        bool const here = surplus_ < 0 && first_on_line(token) &&
+        bool const here = balance_ < 0 && first_on_line(token) &&
                           grammar::indentation(in_, token) == missing.indent &&
                           kind(token) == T::keyword_end;
         if (!here)
             continue;
-        ++surplus_;
+        ++balance_;
         if (!missing.understood)
             insert_opener(missing);
         return true;
@@ -255,7 +255,7 @@ void BlockRepair::close(std::uint32_t token)
         return;
     }
     if (superfluous(token)) {
-        ++surplus_;
+        ++balance_;
         copy(token);
         result_.list.kinds.back() = T::semicolon; // something that means nothing
         result_.errors.push_back({Code::P0001, result_.list.size() - 1, no_token,
@@ -291,7 +291,7 @@ void BlockRepair::close_inner(std::uint32_t token)
     if (!deeper || outer == open_.rend())
         return;
     auto const keep = static_cast<std::size_t>(open_.rend() - outer);
-    while (open_.size() > keep && (surplus_ > 0 || open_.back().head != no_token)) {
+    while (open_.size() > keep && (balance_ > 0 || open_.back().head != no_token)) {
         close_before(open_.back());
         open_.pop_back();
     }
@@ -311,7 +311,7 @@ void BlockRepair::close_before(OpenBlock const& block)
 {
     if (block.head != no_token)
         return; // not even its opener was there
-    --surplus_;
+    --balance_;
     // The `end` of a `receive` may be that of the actor too.
     bool const within_actor = open_.size() > 1 && open_[open_.size() - 2].actor;
     if (block.may_share_end || (block.receive && within_actor))

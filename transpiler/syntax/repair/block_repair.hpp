@@ -12,7 +12,7 @@ namespace janus::syntax {
 struct Chunk {
     std::uint32_t first = 0;
     std::uint32_t last = 0;
-    int surplus = 0; // openers without closers; negative for closers without openers
+    int balance = 0; // openers without closers; negative for closers without openers
     bool has_receive = false;
 };
 
@@ -45,7 +45,7 @@ private:
     }
     [[nodiscard]] bool opens(std::uint32_t token) const;
     [[nodiscard]] bool closes(std::uint32_t token) const;
-    [[nodiscard]] bool belated_else(std::uint32_t token) const;
+    [[nodiscard]] bool is_end_before_else(std::uint32_t token) const;
     [[nodiscard]] bool declares(std::uint32_t token) const;
 
     Chunk chunk(std::uint32_t first) const;
@@ -56,7 +56,7 @@ private:
     void drop(std::uint32_t token);
     void report(diagnostics::Code code, char const* expected);
 
-    void mend(Chunk const& chunk);
+    void repair_chunk(Chunk const& chunk);
     void begin_line(std::uint32_t token);
     void end_line(std::uint32_t token);
     void take(std::uint32_t token);
@@ -80,7 +80,7 @@ private:
     Repaired result_;
     std::vector<std::uint32_t> new_index_;
     std::vector<OpenBlock> open_;
-    int surplus_ = 0;
+    int balance_ = 0;
     std::uint32_t line_ = 0;        // the first token of the line
     std::size_t open_at_line_ = 0;  // what was open when it began
     std::uint32_t head_ = no_token; // of a block that was not opened yet

@@ -21,9 +21,9 @@ Repaired BlockRepair::run() &&
     for (std::uint32_t token = 0; token < list_.size();) {
         Chunk one = chunk(token);
         measure(one);
-        bool const odd = one.surplus != 0 && !(one.surplus == 1 && one.has_receive);
+        bool const odd = one.balance != 0 && !(one.balance == 1 && one.has_receive);
         if (odd || has_error(one)) {
-            mend(one);
+            repair_chunk(one);
         } else {
             for (auto at = one.first; at < one.last; ++at)
                 copy(at);
@@ -74,7 +74,7 @@ bool BlockRepair::closes(std::uint32_t token) const
 }
 
 /// An `end` in whose place the `else` of the next line should stand.
-bool BlockRepair::belated_else(std::uint32_t token) const
+bool BlockRepair::is_end_before_else(std::uint32_t token) const
 {
     return kind(token) == T::keyword_end && first_on_line(token) && kind(token + 1) == T::newline &&
            kind(token + 2) == T::keyword_else;
@@ -105,9 +105,9 @@ void BlockRepair::measure(Chunk& chunk) const
     for (auto at = chunk.first; at < chunk.last; ++at) {
         chunk.has_receive = chunk.has_receive || kind(at) == T::word_receive;
         if (opens(at))
-            ++chunk.surplus;
-        else if (closes(at) && !belated_else(at))
-            --chunk.surplus;
+            ++chunk.balance;
+        else if (closes(at) && !is_end_before_else(at))
+            --chunk.balance;
     }
 }
 
@@ -207,9 +207,9 @@ void BlockRepair::pair_brackets()
             auto const wanted = one == T::interpolation_end
                                     ? T::interpolation_begin
                                     : static_cast<T>(static_cast<int>(one) - 1);
-            constexpr std::size_t max_given_up = 64;
+            constexpr std::size_t max_unclosed = 64;
             auto at = open.size();
-            auto const floor = at > max_given_up ? at - max_given_up : 0;
+            auto const floor = at > max_unclosed ? at - max_unclosed : 0;
             while (at > floor && list.kinds[open[at - 1]] != wanted &&
                    list.kinds[open[at - 1]] != T::interpolation_begin)
                 --at;

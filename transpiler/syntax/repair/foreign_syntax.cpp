@@ -28,7 +28,7 @@ public:
             return text ? not_janus(at_ - 1, at_, "texts are joined with `++`", "++")
                         : not_janus(at_ - 1, at_, "write `!=`", "!=");
         }
-        if (auto const sign = counted(); sign != 0)
+        if (auto const sign = increment_operator(); sign != 0)
             return not_janus(sign, kind(sign) == T::minus ? sign + 1 : sign,
                              kind(sign) == T::minus ? "write `-= 1`" : "write `+= 1`");
         if (touches(at_, T::exclamation) && is_name(kind(at_ - 1)) &&
@@ -88,7 +88,7 @@ private:
     }
 
     /// The sign of `x++` or `x--` whose operand is missing; else 0.
-    [[nodiscard]] std::uint32_t counted() const
+    [[nodiscard]] std::uint32_t increment_operator() const
     {
         auto const end = at_ > 0 && kind(at_ - 1) == T::newline ? at_ - 1 : at_;
         if (error_.code != Code::P0002 || end < 2)

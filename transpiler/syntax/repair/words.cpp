@@ -61,15 +61,15 @@ public:
         for (auto const& error : errors) {
             if (error.opening != no_token) {
                 unclosed = true;
-                mend_line(error.opening);
+                repair_line(error.opening);
             }
-            mend_line(error.token);
+            repair_line(error.token);
             if (error.token > 0)
-                mend_line(error.token - 1); // what is missing there is missed on the next line
+                repair_line(error.token - 1); // what is missing there is missed on the next line
         }
         if (unclosed)
-            mend_ends();
-        mend_else_if();
+            repair_ends();
+        repair_else_if();
         return std::move(result_);
     }
 
@@ -84,11 +84,11 @@ private:
         return text_.substr(where.begin, where.end - where.begin);
     }
 
-    void mend_line(std::uint32_t token)
+    void repair_line(std::uint32_t token)
     {
-        constexpr std::uint32_t longest_line = 200;
+        constexpr std::uint32_t max_line_tokens = 200;
         auto first = token;
-        while (first > 0 && kind(first - 1) != T::newline && token - first < longest_line)
+        while (first > 0 && kind(first - 1) != T::newline && token - first < max_line_tokens)
             --first;
         for (auto at = first; at <= token; ++at) {
             auto const before = at == first ? T::newline : kind(at - 1);
@@ -97,15 +97,15 @@ private:
                                 before == T::fat_arrow || before == T::keyword_do ||
                                 before == T::equal || before == T::keyword_else;
             if (begins && kind(at) == T::identifier)
-                mend(at);
+                repair_word(at);
             else if (begins && kind(at) == T::keyword_try)
-                mend_try(at);
+                repair_try(at);
         }
         if (kind(token) == T::colon && kind(token + 1) == T::newline && has_block(kind(first)))
             replace(token, T::keyword_do);
     }
 
-    void mend(std::uint32_t token)
+    void repair_word(std::uint32_t token)
     {
         // A call or an assignment may have such a name.
         auto const next = kind(token + 1);
@@ -127,10 +127,11 @@ private:
     }
 
     /// `try do … catch e do … end` and its like: up to the `end` below it, none of it can be read.
-    void mend_try(std::uint32_t token)
+    void repair_try(std::uint32_t token)
     {
         auto& list = result_.list;
-        if (endless_try_ || (kind(token + 1) != T::keyword_do && kind(token + 1) != T::newline))
+        if (found_unclosed_try_ ||
+            (kind(token + 1) != T::keyword_do && kind(token + 1) != T::newline))
             return;
         grammar::TokenInput const in(list, text_);
         auto const indent = grammar::indentation(in, token);
@@ -138,8 +139,8 @@ private:
         while (end < list.size() && !(kind(end) == T::keyword_end && list.first_on_line(end) &&
                                       grammar::indentation(in, end) <= indent))
             ++end;
-        endless_try_ = end >= list.size();
-        if (endless_try_)
+        found_unclosed_try_ = end >= list.size();
+        if (found_unclosed_try_)
             return;
         for (auto at = token; at <= end; ++at)
             list.kinds[at] = T::semicolon;
@@ -156,7 +157,7 @@ private:
     }
 
     // An `edn` on a line of its own is a name; only a block that is never closed tells.
-    void mend_ends()
+    void repair_ends()
     {
         for (std::uint32_t token = 1; token < result_.list.size(); ++token) {
             bool const alone = kind(token) == T::identifier && kind(token - 1) == T::newline &&
@@ -175,7 +176,7 @@ private:
     }
 
     // `elif` and its like, anywhere: they are two words here.
-    void mend_else_if()
+    void repair_else_if()
     {
         auto& list = result_.list;
         for (std::uint32_t token = 1; token < list.size(); ++token) {
@@ -206,7 +207,7 @@ private:
     std::string_view text_;
     Repaired result_;
     std::vector<std::string_view> starters_;
-    bool endless_try_ = false; // nobody looks to the end of the file twice
+    bool found_unclosed_try_ = false; // nobody looks to the end of the file twice
 };
 
 } // namespace
