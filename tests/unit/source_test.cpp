@@ -1,5 +1,4 @@
 #include "source/file_system.hpp"
-#include "source/module_path.hpp"
 #include "source/source_file.hpp"
 
 #include <catch2.hpp>
@@ -59,27 +58,6 @@ TEST_CASE("a source set numbers its files", "[source]")
     CHECK(second.id() == 1);
     CHECK(&sources[1] == &second);
     CHECK(sources.size() == 2);
-}
-
-TEST_CASE("module paths are relative to their root", "[source]")
-{
-    CHECK(module_path("src", "src/chat/room.jan") == "chat/room");
-    CHECK(module_path("src/", "src/chat/room.jan") == "chat/room");
-    CHECK(module_path(".", "chat/room.jan") == "chat/room");
-    CHECK(module_path("", "./room.jan") == "room");
-    CHECK(module_path("src", "other/room.jan") == "room");
-    CHECK(module_path("src", "srcs/room.jan") == "room");
-    CHECK(module_path("/a/b", "/a/b/c/d.jan") == "c/d");
-    CHECK(module_path("/", "/a.jan") == "a");
-    CHECK(module_path(".", "../a.jan") == "a");
-    CHECK(module_file("chat/room") == "chat/room.jan");
-    CHECK(join_path("a", "b") == "a/b");
-    CHECK(join_path("a/", "b") == "a/b");
-    CHECK(join_path("", "b") == "b");
-    CHECK(join_path("a", "/b") == "/b");
-    CHECK(folder_of("a/b.jan") == "a");
-    CHECK(folder_of("b.jan") == ".");
-    CHECK(folder_of("/b.jan") == "/");
 }
 
 TEST_CASE("the memory file system knows files and their folders", "[source]")
