@@ -48,6 +48,9 @@ janus_compile_as_one(semantics semantics)
 janus_compile_as_one(check semantics/check)
 janus_compile_as_one(lowering lowering emit)
 janus_compile_as_one(driver driver)
+# This file compiles Boost.JSON only to escape strings. Optimising it would waste build time.
+set_source_files_properties("${CMAKE_CURRENT_SOURCE_DIR}/diagnostics/json_string.cpp" PROPERTIES
+  SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -Og)
 target_include_directories(janus_compiler PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 # From janusc's own place to what `run` builds programs with.
 file(RELATIVE_PATH toolchain_file
@@ -55,7 +58,8 @@ file(RELATIVE_PATH toolchain_file
 target_compile_definitions(janus_compiler PRIVATE
   JANUS_VERSION="${PROJECT_VERSION}"
   JANUS_TOOLCHAIN_FILE="${toolchain_file}")
-target_link_libraries(janus_compiler PRIVATE taocpp::pegtl CLI11::CLI11 ${CMAKE_DL_LIBS})
+target_link_libraries(janus_compiler PRIVATE
+  taocpp::pegtl CLI11::CLI11 Boost::headers ${CMAKE_DL_LIBS})
 janus_contain_fmt(janus_compiler)
 janus_contain_toml(janus_compiler "${CMAKE_CURRENT_SOURCE_DIR}/driver/project.cpp")
 

@@ -1,29 +1,9 @@
 #include "diagnostics/render.hpp"
-#include "source/utf8.hpp"
 
 #include <fmt/format.h>
 #include <string_view>
 
 namespace janus::diagnostics {
-
-std::string json_string(std::string_view text)
-{
-    std::string out = "\"";
-    for (char const character : source::as_utf8(text)) {
-        auto const byte = static_cast<unsigned char>(character);
-        if (character == '"' || character == '\\') {
-            out += '\\';
-            out += character;
-        } else if (character == '\n') {
-            out += "\\n";
-        } else if (byte < 0x20 || byte == 0x7F) {
-            out += fmt::format("\\u{:04x}", byte);
-        } else {
-            out += character;
-        }
-    }
-    return out + '"';
-}
 
 namespace {
 
