@@ -39,6 +39,11 @@ expect_code 2 'S0001 is an error'
 run compile good.jan
 expect_code 2 '--out-dir'
 run compile good.jan --out-dir out --depfile good.d
+# CLI11 must not interpret numbers, because its versions disagree about these.
+for word in --wrap=0,5 --wrap=010 --strict=0 --cache-size=0,5G --cache-size=0x10 --cache-size=-1; do
+    run run "$word" good.jan
+    expect_code 2 'janusc run --help'
+done
 expect_code 2 '--depfile-target'
 echo 'x' >good.txt
 run check good.txt

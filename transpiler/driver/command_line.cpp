@@ -416,6 +416,9 @@ std::variant<CommandLine, EarlyExit> parse_arguments(std::vector<std::string> ar
     CommandLine line;
     OptionWords words;
     CLI::App app{"janusc translates Janus to C++20, and builds and runs it.", "janusc"};
+    // CLI11 would read the value in `--wrap=0,5` as a number, by rules that depend on its version.
+    // Flags therefore take no value, and the only number, that of `--cache-size`, is parsed by us.
+    app.option_defaults()->disable_flag_override();
     app.set_version_flag("--version", std::string{"janusc "} + JANUS_VERSION);
     app.require_subcommand(1);
     app.footer(exit_codes);
