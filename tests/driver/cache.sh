@@ -56,7 +56,7 @@ run run one/second.jan --cache-size 1K
 expect_output a
 [ -z "$(find cache/entry -type f -size +2)" ] || fail "the cache exceeds its size"
 run run one/second.jan --cache-size much
-expect_code 2 "'much' is no size"
+expect_code 2 "'much' is not a valid size"
 
 # Removed in the middle of a build: by a linker, which fails as it would on a full disk.
 mkdir tools

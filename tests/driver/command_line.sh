@@ -39,12 +39,12 @@ expect_code 2 'S0001 is an error'
 run compile good.jan
 expect_code 2 '--out-dir'
 run compile good.jan --out-dir out --depfile good.d
+expect_code 2 '--depfile-target'
 # CLI11 must not interpret numbers, because its versions disagree about these.
 for word in --wrap=0,5 --wrap=010 --strict=0 --cache-size=0,5G --cache-size=0x10 --cache-size=-1; do
     run run "$word" good.jan
     expect_code 2 'janusc run --help'
 done
-expect_code 2 '--depfile-target'
 echo 'x' >good.txt
 run check good.txt
 expect_code 2 'does not end in .jan'
@@ -84,7 +84,7 @@ run check --strict-receive partial.jan
 expect_code 1 'error[W0006]'
 
 run run partial.jan --cluster shop
-expect_code 2 'Options of the program stand behind --'
+expect_code 2 'Put the options of the program after --'
 
 # A store in the wrong place is not shown, because it may contain a password.
 url=postgresql://ann:hunter2@db/shop

@@ -40,7 +40,7 @@ await 'waiting for a change'
 save words.jan 'pub func word() -> String do "one" end'
 await 'up one'
 save words.jan 'pub func word() -> String do two end'
-await 'the old program runs on'
+await 'the old program is still running'
 [[ "$before" == *S0001* && "$before" != *down* ]] || fail "after a mistake: $before"
 save words.jan 'pub func word() -> String do "two" end'
 await 'down one'

@@ -8,62 +8,62 @@ namespace {
 
 constexpr auto semantic_table = std::to_array<Explanation>({
     {Code::S0001,
-     "No binding, field or variant of this name can be seen here. Names are looked for in the\n"
-     "function, the file, files given together with it, imported modules and the prelude.",
+     "No variable, field or variant with this name is visible here. Names are looked up in the\n"
+     "function, the file, the files compiled together with it, imported modules and the\n"
+     "prelude.",
      "func main() do\n"
      "    println(nobody)\n"
      "end\n"},
-    {Code::S0002, "No function of this name can be seen here.",
+    {Code::S0002, "No function with this name is visible here.",
      "func main() do\n"
      "    missing(1)\n"
      "end\n"},
     {Code::S0003,
-     "No type of this name can be seen here. Declare it, or import the module that does.",
+     "No type with this name is visible here. Declare it, or import the module that declares\n"
+     "it.",
      "func show(message: Message) do\n"
      "end\n"},
-    {Code::S0004, "`let` binds once. A binding that is assigned to later is declared with `var`.",
+    {Code::S0004, "A `let` binding cannot be changed. Declare it with `var` to assign to it later.",
      "func main() do\n"
      "    let count = 1\n"
      "    count = 2\n"
      "    println(count)\n"
      "end\n"},
     {Code::S0005,
-     "The operator does not apply to values of this type, or the call of an `async` function "
-     "lacks\n"
-     "its `await`.",
+     "The operator does not apply to values of this type, or a call of an `async` function\n"
+     "lacks its `await`.",
      "func main() do\n"
      "    println(\"a\" * true)\n"
      "end\n"},
-    {Code::S0006, "Several functions fit this call equally well. Convert an argument with `as`.",
+    {Code::S0006, "Several functions match this call equally well. Convert an argument with `as`.",
      ""},
     {Code::S0008,
-     "A name is declared once in each scope, and once among the files of a program. Rename one of\n"
-     "the two.",
+     "A name can be declared only once in each scope, and only once among the files of a\n"
+     "program. Rename one of the two declarations.",
      "struct Point { x: i64 }\n"
      "struct Point { y: i64 }\n"},
     {Code::S0009, "The function does not return a value of this type.", ""},
     {Code::S0010,
-     "A function with a result must give one on every path: by `return`, or as the value of its "
-     "last\n"
-     "expression. An `impl` must have every method of its trait that has no body there.",
+     "A function with a return type must return a value on every path, either with `return` or\n"
+     "as its last expression. An `impl` must define every method of its trait that has no\n"
+     "default body.",
      "func size(n: i64) -> String do\n"
      "    let large = n > 3\n"
      "end\n"},
     {Code::S0012,
-     "Asking, sleeping and other waiting cannot happen in guards, default values, contracts,\n"
-     "initialisers of modules and `on_crash`. Wait before, and use the result here.",
+     "Guards, default values, contracts, module initialisers and `on_crash` cannot ask, sleep\n"
+     "or wait in any other way. Wait earlier, and use the result here.",
      ""},
     {Code::S0100,
-     "Each file has a profile, `:core`, `:service` or `:cluster`, that says what it may use. Raise "
-     "it\n"
-     "with `{.profile: cluster.}` at the top, or with --profile.",
+     "Each file has a profile (`:core`, `:service` or `:cluster`) that limits the features it\n"
+     "may use. Choose a higher profile with `{.profile: cluster.}` at the top, or with\n"
+     "--profile.",
      "{.profile: core.}\n"
      "message M { Ping }\n"},
     {Code::S0101,
-     "The function needs a context with a capability that the one it gets does not have, or there "
-     "is\n"
-     "no context here. Pass one with `f(x) with ctx`, or declare the function around it `with "
-     "ctx`.",
+     "The function requires a capability, but there is no context here or the context lacks\n"
+     "that capability. Pass a context with `f(x) with ctx`, or declare the calling function\n"
+     "`with ctx`.",
      "func load(path: String) -> String with ctx where ctx.has(.fs_read) do\n"
      "    return path\n"
      "end\n"
@@ -71,28 +71,29 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    let ctx = Context.new().only(.net_connect)\n"
      "    println(load(\"a\") with ctx)\n"
      "end\n"},
-    {Code::S1101, "Several functions fit this call equally well.", ""},
-    {Code::S1102, "No function of this name takes arguments of these types, or this many.", ""},
+    {Code::S1101, "Several functions match this call equally well.", ""},
+    {Code::S1102, "No function with this name accepts this number of arguments with these types.",
+     ""},
     {Code::S2001,
-     "The value is of another type than the place it goes to. Between number types nothing is\n"
-     "converted silently unless it always fits; `as` converts, and checks.",
+     "The value does not have the type that is expected here. A number is converted implicitly\n"
+     "only if every value of its type fits. Otherwise use `as`, which checks the range.",
      "func main() do\n"
      "    let count: i64 = \"one\"\n"
      "    println(count)\n"
      "end\n"},
     {Code::S2002,
-     "Nothing says what type this is. Write it down: `let xs: [i64] = []`. Enums and messages have "
-     "no\n"
-     "zero value, so a `var` of such a type needs an initialiser.",
+     "The type cannot be inferred. Write it explicitly, as in `let xs: [i64] = []`. Enums and\n"
+     "messages have no zero value, so a `var` of such a type needs an initialiser.",
      "func main() do\n"
      "    let nothing = []\n"
      "    println(1)\n"
      "end\n"},
-    {Code::S2003, "The type lacks a trait that the generic function or type asks for.", ""},
+    {Code::S2003, "The type does not implement a trait that the generic function or type requires.",
+     ""},
     {Code::S2030,
-     "JSON holds data. Functions, `&dyn` and handles such as an `ActorRef` cannot be written, and\n"
-     "a type cannot be read if its JSON does not tell the whole value, as for `T ! E` and `??T`.\n"
-     "A field that is a function is left out, so it needs a default to be read.",
+     "JSON holds only data, so functions, `&dyn` and handles such as an `ActorRef` cannot be\n"
+     "encoded. A type cannot be decoded if its JSON is ambiguous, as for `T ! E` and `??T`. A\n"
+     "field that holds a function is omitted, so decoding requires a default for it.",
      "struct Job { name: String, on_done: fn() }\n"
      "func main() do println(json.decode[Job](\"{}\").is_ok()) end\n"},
     {Code::S2031,
@@ -101,15 +102,14 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "that. Write `&mut self` in the trait.",
      ""},
     {Code::S2032,
-     "Without a header, an `extern func` takes numbers, `bool`, `char`, plain enums, `&mut` of\n"
-     "these (a pointer) and `String` (a `char const*`). It returns nothing, or one of the first "
-     "four.",
+     "Without a header, an `extern func` can take numbers, `bool`, `char`, plain enums, `&mut`\n"
+     "of these (a pointer) and `String` (a `char const*`). It can return a number, a `bool`, a\n"
+     "`char`, a plain enum or nothing.",
      "extern func getenv(name: String) -> String\n"},
     {Code::S3001,
-     "Nobody knows whether the context has what the function needs, and the function could not "
-     "report\n"
-     "that it lacks it. Ask first: `if ctx.has(.fs_read) do`; or let the function return an error "
-     "union.",
+     "The compiler cannot prove that the context has the required capability, and the function\n"
+     "has no way to report that it is missing. Check first with `if ctx.has(.fs_read) do`, or\n"
+     "make the function return an error union.",
      "func load(path: String) -> String with ctx where ctx.has(.fs_read) do\n"
      "    return path\n"
      "end\n"
@@ -120,10 +120,9 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    println(twice(\"a\"))\n"
      "end\n"},
     {Code::S3002,
-     "Messages carry copies, so everything in them must be sendable: numbers, strings, collections "
-     "and\n"
-     "structs of these, actor references, replies, and functions that share no `var`. Borrowed "
-     "values are not.",
+     "Messages carry copies, so everything in them must be sendable: numbers, strings,\n"
+     "collections and structs of these, actor references, replies, and functions that do not\n"
+     "share a `var`. Borrowed values are not sendable.",
      "message Msg { Look { at: []i64 } }\n"},
     {Code::S3010,
      "A method that changes a collection was given a function that changes the same collection.\n"
@@ -136,9 +135,10 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    end)\n"
      "end\n"},
     {Code::S3011,
-     "A view of a list that is itself an element of a collection may be passed to a function or\n"
-     "bound with `let`. It cannot be kept elsewhere, because a later copy of the collection would\n"
-     "see what is written through it. Keep a list, `[T]`, or lend the element with `&mut`.",
+     "A view of a list that is itself an element of a collection may be passed to a function\n"
+     "or bound with `let`. It cannot be stored elsewhere, because a later copy of the\n"
+     "collection would see what is written through it. Store a list, `[T]`, or borrow the\n"
+     "element with `&mut`.",
      "struct Cursor { row: []i64 }\n"
      "func main() do\n"
      "    var grid = [[1, 2]]\n"
@@ -158,39 +158,38 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "}\n"
      "func main() do keys.sort() end\n"},
     {Code::S4001,
-     "An import is looked for beside the importing file, then below the module root, then in the\n"
-     "folders given with -I, as NAME.jan or NAME/mod.jan.",
+     "An import is resolved to NAME.jan or NAME/mod.jan. The search begins in the folder of\n"
+     "the importing file, and continues in the module root and in the folders given with -I.",
      "import nowhere\n"},
     {Code::S4003,
-     "Modules import each other in a circle. Move what both need into a third one, or name the "
-     "files\n"
-     "together as one program: those see each other without imports.",
+     "The imports of these modules form a cycle. Move what they share into another module, or\n"
+     "name the files together as one program, whose files see each other without imports.",
      ""},
     {Code::S4004, "The name exists in that module, but is not declared `pub` there.", ""},
     {Code::S5001,
-     "A `match` covers every value. Add an arm for what is missing, or `_ => ...` for the rest.",
+     "A `match` must cover every value. Add an arm for each missing case, or `_ => ...` for\n"
+     "the rest.",
      "enum Color { Red, Green }\n"
      "func name(color: Color) -> String do\n"
      "    match color {\n"
      "        Color.Red => \"red\",\n"
      "    }\n"
      "end\n"},
-    {Code::S5002, "An earlier arm takes everything this one could match.", ""},
+    {Code::S5002, "Earlier arms already match every value that this arm could match.", ""},
     {Code::S5003, "The pattern can never match a value of this type.", ""},
     {Code::W0002,
-     "Nothing of this import is used. The warning is off unless -WW0002 switches it on.", ""},
-    {Code::W0004, "This spelling is understood, but no longer the usual one.", ""},
+     "Nothing from this import is used. This warning is off unless -WW0002 enables it.", ""},
+    {Code::W0004, "This syntax is still accepted, but it is deprecated.", ""},
     {Code::W0006,
-     "The protocol has variants that no arm of `receive` takes. Such messages become dead letters, "
-     "and\n"
-     "an ask fails with `Unhandled`. With --strict-receive this is an error.",
+     "The protocol has variants that no arm of `receive` handles. Such messages become dead\n"
+     "letters, and an ask fails with `Unhandled`. With --strict-receive this is an error.",
      "message LampMsg { On, Off }\n"
      "actor Lamp implements LampMsg do\n"
      "    receive do\n"
      "        | On => do println(\"on\") end\n"
      "    end\n"
      "end\n"},
-    {Code::W0007, "A value that no arm matches is passed over in silence.", ""},
+    {Code::W0007, "A value that no arm matches is silently ignored.", ""},
     {Code::W0008,
      "A value that is or contains an error is dropped. Handle the error with `catch`, or pass it\n"
      "on with `?`. To ignore it on purpose, write `_ = …`.",
@@ -202,9 +201,11 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    risky()\n"
      "end\n"},
     {Code::W0009, "A task and its parent share a variable and may race. Use a channel.", ""},
-    {Code::W0010, "Two functions take the same types, so a call could mean either.", ""},
+    {Code::W0010,
+     "Two functions have the same name and parameter types, so a call could mean either.", ""},
     {Code::W0011, "The capability is spelled almost like a known one.", ""},
-    {Code::W0012, "`-x ** y` is `(-x) ** y`. Parentheses say which is meant.", ""},
+    {Code::W0012, "`-x ** y` means `(-x) ** y`. Add parentheses to show which grouping you intend.",
+     ""},
     {Code::W0013,
      "A name in a pattern that is neither a case nor a constant matches every value. This one is\n"
      "never used, and it resembles a case, hides another value or starts with a capital letter.",
@@ -215,7 +216,9 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "        gren => println(\"go\")\n"
      "    end\n"
      "end\n"},
-    {Code::W0014, "Whoever asked gets the error `NoReply`: the value of an arm is no answer.",
+    {Code::W0014,
+     "The sender of the request gets the error `NoReply`, because the value of an arm is not\n"
+     "sent as a reply.",
      "message CounterMsg { Get(Reply[i64]) }\n"
      "actor Counter implements CounterMsg do\n"
      "    var count = 0\n"
@@ -225,10 +228,9 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "end\n"
      "func main() do println((spawn Counter).ask(.Get) ?? -1) end\n"},
     {Code::W0015,
-     "`total += f()` reads `total`, waits for `f`, and writes the sum. What another task adds "
-     "while "
-     "it\n"
-     "waits is lost. Wait first, and add then: `let n = f()`, `total += n`.",
+     "`total += f()` reads `total`, waits for `f`, and writes the sum. Anything that another\n"
+     "task adds during the wait is lost. Wait first and add afterwards: `let n = f()`, `total\n"
+     "+= n`.",
      "func items(shelf: i64) -> i64 do\n"
      "    sleep(5)\n"
      "    return shelf\n"
@@ -241,9 +243,9 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    println(total)\n"
      "end\n"},
     {Code::W0020,
-     "An element is lent to a call that also moves or copies the element's collection. The call\n"
-     "then works on an element of its own, which is written back when the call returns. Reading\n"
-     "the collection before that shows the old value. Pass the position or key instead.",
+     "A call borrows an element and also moves or copies the element's collection. The call\n"
+     "then works on a copy of the element, which is written back when the call returns.\n"
+     "Reading the collection before that shows the old value. Pass the index or key instead.",
      "var numbers = [1]\n"
      "func grow(first: &mut i64) do\n"
      "    numbers.push(2)\n"
@@ -292,12 +294,12 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    row.push(1)\n"
      "    println(grid)\n"
      "end\n"},
-    {Code::C0001, "Janus has this, but this version of janusc does not.", ""},
-    {Code::C0002, "A fault of janusc itself. Please report it with the source that caused it.", ""},
+    {Code::C0001,
+     "The Janus language has this feature, but this version of janusc does not support it.", ""},
+    {Code::C0002, "This is a bug in janusc. Please report it with the source that caused it.", ""},
     {Code::C0003,
-     "The C++ compiler refused the generated code. Unless an `extern` does not match its header "
-     "this is\n"
-     "a fault of janusc.",
+     "The C++ compiler rejected the generated code. Either an `extern` does not match its\n"
+     "header, or this is a bug in janusc.",
      ""},
 });
 

@@ -8,13 +8,14 @@ namespace {
 
 constexpr auto syntax_table = std::to_array<Explanation>({
     {Code::L0001,
-     "This character begins no token of Janus. Names consist of the letters a to z, digits and\n"
-     "underscores; other characters may stand in strings and comments only.",
+     "This character cannot begin a token. Names consist of ASCII letters, digits and\n"
+     "underscores. Other characters may appear only in strings and comments.",
      "func main() do\n"
      "    let größe = 1\n"
      "end\n"},
     {Code::L0002,
-     "A string begins here and does not end. Close it with `\"`; a quote inside is written `\\\"`.",
+     "A string begins here and is never closed. Close it with `\"`. To include a quote, write\n"
+     "`\\\"`.",
      "func main() do\n"
      "    println(\"no end)\n"
      "end\n"},
@@ -24,16 +25,14 @@ constexpr auto syntax_table = std::to_array<Explanation>({
      "    let letter = 'a\n"
      "end\n"},
     {Code::L0004,
-     "Strings know the escapes \\n \\t \\r \\0 \\\\ \\\" \\' \\xHH and \\u{H...}. A backslash "
-     "itself is\n"
-     "written twice.",
+     "The valid escapes are \\n \\t \\r \\0 \\\\ \\\" \\' \\xHH and \\u{H...}. Write a\n"
+     "backslash twice to include it in a string.",
      "func main() do\n"
      "    println(\"a\\qb\")\n"
      "end\n"},
     {Code::L0005,
-     "Digits may be grouped by single underscores between them; a prefix 0x, 0b or 0o needs "
-     "digits\n"
-     "of its base behind it.",
+     "Digits may be grouped with single underscores. The prefixes 0x, 0b and 0o must be\n"
+     "followed by digits of their base.",
      "func main() do\n"
      "    println(0b12)\n"
      "end\n"},
@@ -42,20 +41,21 @@ constexpr auto syntax_table = std::to_array<Explanation>({
      "    /* no end\n"
      "end\n"},
     {Code::L0007, "Janus sources are UTF-8 text. Save the file in that encoding.", ""},
-    {Code::P0001, "This token cannot stand here.",
+    {Code::P0001, "This token is not allowed here.",
      "func main() do\n"
      "    let x = 1 1\n"
      "end\n"},
-    {Code::P0002, "An expression has to follow here.",
+    {Code::P0002, "An expression is expected here.",
      "func main() do\n"
      "    let x = 1 +\n"
      "end\n"},
-    {Code::P0003, "A statement has to stand here.", ""},
-    {Code::P0004, "A name has to follow here. Keywords such as `end` or `match` are no names.", ""},
-    {Code::P0005, "A type has to follow here.",
+    {Code::P0003, "A statement is expected here.", ""},
+    {Code::P0004,
+     "A name is expected here. Keywords such as `end` or `match` cannot be used as names.", ""},
+    {Code::P0005, "A type is expected here.",
      "func twice(n: ) do\n"
      "end\n"},
-    {Code::P0006, "A delimiter such as `do`, `{` or `=>` has to follow here.", ""},
+    {Code::P0006, "A delimiter such as `do`, `{` or `=>` is expected here.", ""},
     {Code::P0007, "This parenthesis is not closed.",
      "func main() do\n"
      "    println((1 + 2\n"
@@ -67,15 +67,16 @@ constexpr auto syntax_table = std::to_array<Explanation>({
      "func main() do\n"
      "    let xs = [1, 2\n"
      "end\n"},
-    {Code::P0010, "A declaration of this form cannot stand here.", ""},
+    {Code::P0010, "A declaration of this form is not allowed here.", ""},
     {Code::P0011, "A modifier is written twice.", ""},
     {Code::P0012,
-     "These operators cannot be combined like this. Comparisons do not chain: write\n"
-     "`a < b and b < c`. A guard behind a statement cannot stand behind `let`.",
+     "These operators cannot be combined in this way. Comparisons do not chain, so write `a <\n"
+     "b and b < c`. A `let` statement cannot have a postfix guard.",
      "func main() do\n"
      "    println(1 < 2 < 3)\n"
      "end\n"},
-    {Code::P0013, "The file ends in the middle of something.", ""},
+    {Code::P0013, "The file ends in the middle of a declaration, a statement or an expression.",
+     ""},
     {Code::P0014, "Only a variable, a field or an element can be assigned to.",
      "func main() do\n"
      "    1 = 2\n"
@@ -85,20 +86,23 @@ constexpr auto syntax_table = std::to_array<Explanation>({
      "func main() do\n"
      "end\n"},
     {Code::P0016,
-     "Expressions or blocks are nested deeper than janusc follows. Give the inner parts names.",
+     "Expressions or blocks are nested more deeply than janusc supports. Move the inner parts\n"
+     "into variables or functions.",
      ""},
-    {Code::P0017, "A source file may have up to 40 MiB. Split it into modules.", ""},
+    {Code::P0017, "A source file can be at most 40 MiB long. Split it into modules.", ""},
     {Code::P0018,
-     "This is how another language spells it. In Janus: `and` and `or` instead of `&&` and `||`,\n"
-     "`null` instead of `nil`, `match` instead of `switch`, `actor` instead of `genserver`.",
+     "This is the syntax of another language. Janus uses `and` and `or` instead of `&&` and\n"
+     "`||`, `null` instead of `nil`, `match` instead of `switch`, and `actor` instead of\n"
+     "`genserver`.",
      "func main() do\n"
      "    if true && false do\n"
      "        println(1)\n"
      "    end\n"
      "end\n"},
     {Code::P0030,
-     "The indentation shows other blocks than `do` and `end` do, so an `end` is probably missing,\n"
-     "misplaced or doubled. Correct the `end`, or the indentation if the blocks are as intended.",
+     "The indentation does not match the `do` and `end` keywords, so an `end` is probably\n"
+     "missing, misplaced or doubled. Correct the `end`, or the indentation if the blocks are\n"
+     "as intended.",
      "func main() do\n"
      "    for n in 1..3 do\n"
      "        println(n)\n"

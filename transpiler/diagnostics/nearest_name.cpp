@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <fmt/format.h>
 #include <string>
 #include <utility>
 
@@ -169,7 +170,7 @@ bool suggest_nearest(Diagnostic& problem, std::string_view wanted,
     std::string const near{nearest_name(wanted, candidates)};
     if (near.empty())
         return false;
-    problem.suggest("did you mean `" + near + "`?", near);
+    problem.suggest(fmt::format("did you mean `{}`?", near), near);
     return true;
 }
 

@@ -14,11 +14,13 @@ int precompile_for_installation()
         return fail(error->text);
     try {
         std::string const tool_output = install_precompiled_header(std::get<Toolchain>(found));
-        return tool_output.empty() ? 0
-                                   : fail("cannot compile the runtime's headers:\n" + tool_output);
+        return tool_output.empty()
+                   ? 0
+                   : fail(fmt::format("cannot compile the runtime's headers:\n{}", tool_output));
     } catch (std::filesystem::filesystem_error const& error) {
-        return fail("cannot write to '" + error.path1().string() + "': " + error.code().message() +
-                    "; run this as the owner of the installation");
+        return fail(
+            fmt::format("cannot write to '{}': {}; run this as the owner of the installation",
+                        error.path1().string(), error.code().message()));
     }
 }
 
@@ -59,7 +61,7 @@ int cache_command(CommandLine const& line)
     if (line.action == "clear") {
         BuildCache{cache.folder(), 0}.trim();
         if (auto const problem = cache.prepare())
-            return fail("cannot clear '" + cache.folder().string() + "': " + *problem);
+            return fail(fmt::format("cannot clear '{}': {}", cache.folder().string(), *problem));
     } else if (line.cache_size) {
         cache.trim();
     }

@@ -15,7 +15,7 @@ namespace janus::driver {
 namespace {
 
 constexpr char const* exit_codes =
-    "Exit codes: 0 fine, 1 problems in the source, 2 wrong use or a missing file.";
+    "Exit codes: 0 success, 1 errors in the source, 2 invalid usage or a missing file.";
 
 /// The words as CLI11 stores them, before they mean anything.
 struct OptionWords {
@@ -36,7 +36,8 @@ void add_language_options(CLI::App& app, CommandLine& line, OptionWords& words)
         ->type_name("NAME");
     app.add_flag("--wrap", analyze.wrap, "Integer arithmetic wraps around instead of panicking")
         ->group(group);
-    app.add_flag("--strict", analyze.strict, "Ignored errors and undeclared records are errors")
+    app.add_flag("--strict", analyze.strict,
+                 "Treat ignored errors and undeclared records as errors")
         ->group(group);
     app.add_flag("--strict-receive", analyze.strict_receive,
                  "A `receive` must handle every variant of its protocol")
@@ -44,15 +45,15 @@ void add_language_options(CLI::App& app, CommandLine& line, OptionWords& words)
     app.add_flag("--lenient", analyze.lenient, "Accept more of what older compilers accepted")
         ->group(group);
     app.add_flag("--implicit-interp", analyze.implicit_interpolation,
-                 "\"{name}\" is replaced in every string given to print")
+                 "\"{name}\" is interpolated in every string passed to print")
         ->group(group);
-    std::string const problems = "Problems";
+    std::string const problems = "Diagnostics";
     app.add_option("-W", words.warnings,
-                   "-WCODE and -Wno-CODE switch a warning, -Werror makes errors of warnings")
+                   "-WCODE enables a warning, -Wno-CODE disables it, -Werror makes it an error")
         ->allow_extra_args(false)
         ->group(problems)
         ->type_name("CODE");
-    app.add_option("--diagnostics", words.diagnostics, "How problems are printed: text or json")
+    app.add_option("--diagnostics", words.diagnostics, "The format of diagnostics: text or json")
         ->check(CLI::IsMember({"text", "json"}))
         ->group(problems)
         ->type_name("FORM");
@@ -66,18 +67,19 @@ void add_file_options(CLI::App& app, CommandLine& line)
         ->type_name("");
     std::string const group = "Files";
     app.add_option("--module-root", load.module_root,
-                   "Module paths begin below this folder (default: each file's own)")
+                   "The folder that module paths are relative to (default: each file's folder)")
         ->group(group)
         ->type_name("DIR");
-    app.add_option("-I", load.include_folders, "Also look here for imported modules")
+    app.add_option("-I", load.include_folders, "Also search this folder for imported modules")
         ->allow_extra_args(false)
         ->group(group)
         ->type_name("DIR");
-    app.add_option("--with", load.siblings, "A file of the same program that is only read")
+    app.add_option("--with", load.siblings,
+                   "A file of the same program that is read but not translated")
         ->allow_extra_args(false)
         ->group(group)
         ->type_name("FILE");
-    app.add_flag("--no-main", load.no_main, "No int main() from the first file")->group(group);
+    app.add_flag("--no-main", load.no_main, "Do not generate int main()")->group(group);
 }
 
 void add_line_options(CLI::App& app, OptionWords& words)
@@ -93,13 +95,13 @@ void add_line_options(CLI::App& app, OptionWords& words)
 
 void add_tests_option(CLI::App& app, OptionWords& words)
 {
-    app.add_flag("--tests", words.tests, "The program runs its `test` blocks, as with `test`")
+    app.add_flag("--tests", words.tests, "Generate a program that runs its `test` blocks")
         ->group("Generated code");
 }
 
 void add_compile(CLI::App& app, CommandLine& line, OptionWords& words)
 {
-    CLI::App* const command = app.add_subcommand("compile", "Write C++ for the files named");
+    CLI::App* const command = app.add_subcommand("compile", "Translate the files to C++");
     command->callback([&line] { line.command = Command::compile; });
     add_file_options(*command, line);
     command->get_option("FILE")->required()->description("The Janus sources of one program");
@@ -108,11 +110,12 @@ void add_compile(CLI::App& app, CommandLine& line, OptionWords& words)
         ->group("Files")
         ->type_name("DIR");
     CLI::Option* const depfile =
-        command->add_option("--depfile", line.depfile, "Write a rule with all files read")
+        command
+            ->add_option("--depfile", line.depfile, "Write a make rule that lists all files read")
             ->group("Files")
             ->type_name("FILE");
     CLI::Option* const target =
-        command->add_option("--depfile-target", line.depfile_target, "What that rule makes")
+        command->add_option("--depfile-target", line.depfile_target, "The target of that rule")
             ->group("Files")
             ->type_name("FILE");
     depfile->needs(target);
@@ -124,7 +127,8 @@ void add_compile(CLI::App& app, CommandLine& line, OptionWords& words)
 
 void add_check(CLI::App& app, CommandLine& line, OptionWords& words)
 {
-    CLI::App* const command = app.add_subcommand("check", "Look for problems, write nothing");
+    CLI::App* const command =
+        app.add_subcommand("check", "Report errors and warnings without generating code");
     command->callback([&line] { line.command = Command::check; });
     add_file_options(*command, line);
     add_language_options(*command, line, words);
@@ -135,7 +139,9 @@ void add_emit(CLI::App& app, CommandLine& line, OptionWords& words)
     CLI::App* const command = app.add_subcommand("emit", "Print the C++ instead of writing it");
     command->callback([&line] { line.command = Command::emit; });
     add_file_options(*command, line);
-    command->add_flag("--side-by-side", line.side_by_side, "The source beside the C++ it became")
+    command
+        ->add_flag("--side-by-side", line.side_by_side,
+                   "Print the source next to the generated C++")
         ->group("Generated code");
     add_tests_option(*command, words);
     add_line_options(*command, words);
@@ -152,20 +158,21 @@ CLI::Option* add_cache_size(CLI::App& command, CommandLine& line)
             return unit == letter || unit == letter + "b" || unit == letter + "ib";
         };
         if (error != std::errc{} || !(unit.empty() || is("k") || is("m") || is("g")))
-            throw CLI::ValidationError("--cache-size",
-                                       "'" + text + "' is no size; write 500M or 2G");
+            throw CLI::ValidationError(
+                "--cache-size",
+                fmt::format("'{}' is not a valid size; write, for example, 500M or 2G", text));
         line.cache_size = std::uintmax_t{number} << (is("k") ? 10 : is("g") ? 30 : 20);
     };
     return command
-        .add_option_function<std::string>("--cache-size", take,
-                                          "How much the build cache may hold, such as 500M (1G)")
+        .add_option_function<std::string>(
+            "--cache-size", take, "The size limit of the build cache, such as 500M (default: 1G)")
         ->type_name("SIZE");
 }
 
 void add_program_options(CLI::App& command, CommandLine& line)
 {
     std::string const group = "Program";
-    command.add_option("--store", line.store, "Where grains are kept (default: in memory)")
+    command.add_option("--store", line.store, "Where grains are stored (default: in memory)")
         ->check(&store_problem)
         ->group(group)
         ->type_name("FILE");
@@ -176,10 +183,10 @@ void add_program_options(CLI::App& command, CommandLine& line)
             ->group(group);
     };
     CLI::Option* const gdb =
-        mode("--gdb", BuildMode::debug, "Build it for the debugger and open it in gdb");
-    mode("--release", BuildMode::release, "Optimise it: slower to build, many times faster to run")
+        mode("--gdb", BuildMode::debug, "Make a debug build and run it in gdb");
+    mode("--release", BuildMode::release, "Optimise: slower to build, many times faster to run")
         ->excludes(gdb);
-    command.add_flag("--watch", line.watches, "Build and start it again after each save")
+    command.add_flag("--watch", line.watches, "Rebuild and restart whenever a source file changes")
         ->group(group)
         ->excludes(gdb);
     add_cache_size(command, line)->group(group);
@@ -187,13 +194,12 @@ void add_program_options(CLI::App& command, CommandLine& line)
 
 void add_cache(CLI::App& app, CommandLine& line)
 {
-    CLI::App* const command =
-        app.add_subcommand("cache", "Show or clear what run, test and build have cached");
+    CLI::App* const command = app.add_subcommand("cache", "Show or clear the build cache");
     command->callback([&line] { line.command = Command::cache; });
     command
         ->add_option(
             "ACTION", line.action,
-            "show (default); clear; precompile: renew the installation's precompiled header")
+            "show (default); clear; precompile: rebuild the installation's precompiled header")
         ->check(CLI::IsMember({"show", "clear", "precompile"}))
         ->type_name("");
     add_cache_size(*command, line);
@@ -206,19 +212,19 @@ void add_run(CLI::App& app, CommandLine& line, OptionWords& words)
     add_file_options(*command, line);
     add_program_options(*command, line);
     add_language_options(*command, line, words);
-    command->footer("What stands behind -- goes to the program: janusc run a.jan -- --workers 2 x\n"
+    command->footer("Arguments after -- go to the program: janusc run a.jan -- --workers 2 x\n"
                     "The exit code is the program's own.\n\n"
                     "Environment:\n"
-                    "  JANUS_CACHE_DIR  where built programs are kept (default ~/.cache/janus)\n"
-                    "  JANUS_CACHE_MB   how much of them (default 1024)\n"
-                    "  JANUS_CXX        another C++ compiler\n"
-                    "  JANUS_CXXFLAGS   further flags for it\n"
-                    "  JANUS_TOOLCHAIN  another toolchain.txt");
+                    "  JANUS_CACHE_DIR  the folder of the build cache (default ~/.cache/janus)\n"
+                    "  JANUS_CACHE_MB   the size limit of the build cache in MiB (default 1024)\n"
+                    "  JANUS_CXX        the C++ compiler to use\n"
+                    "  JANUS_CXXFLAGS   additional flags for the C++ compiler\n"
+                    "  JANUS_TOOLCHAIN  the toolchain.txt to use");
 }
 
 void add_build(CLI::App& app, CommandLine& line, OptionWords& words)
 {
-    CLI::App* const command = app.add_subcommand("build", "Make an optimised executable");
+    CLI::App* const command = app.add_subcommand("build", "Build an optimised executable");
     command->callback([&line, &words] {
         line.command = Command::build;
         line.mode = words.is_static ? BuildMode::release_static : BuildMode::release;
@@ -230,7 +236,7 @@ void add_build(CLI::App& app, CommandLine& line, OptionWords& words)
                      "The executable (default: named after the project or the first file)")
         ->group(group)
         ->type_name("FILE");
-    command->add_flag("--static", words.is_static, "Need no shared library; excludes PostgreSQL")
+    command->add_flag("--static", words.is_static, "Link statically; excludes PostgreSQL")
         ->group(group);
     add_cache_size(*command, line)->group(group);
     add_language_options(*command, line, words);
@@ -247,7 +253,7 @@ void add_simulation_options(CLI::App& command, CommandLine& line)
                 line.simulates = true;
                 arguments.emplace_back("--sim");
             },
-            "Run the tests, else main, in virtual time, once per seed")
+            "Run the tests (or main, if there are none) in virtual time, once per seed")
         ->group(group);
     auto const pass_on = [&](std::string const& name, std::string const& type,
                              std::string const& help) {
@@ -261,9 +267,9 @@ void add_simulation_options(CLI::App& command, CommandLine& line)
             ->group(group)
             ->type_name(type);
     };
-    pass_on("--seeds", "COUNT", "How many seeds (100)");
-    pass_on("--nodes", "COUNT", "On how many nodes (1); the first runs the program");
-    pass_on("--seed", "SEED", "This seed only, with the program's output");
+    pass_on("--seeds", "COUNT", "The number of seeds (default: 100)");
+    pass_on("--nodes", "COUNT", "The number of nodes (default: 1); the first runs the program");
+    pass_on("--seed", "SEED", "Run only this seed, and show the program's output");
     pass_on("--faults", "KINDS",
             "all, none, or some of yield,wake,late,sleep,store,refuse,net,crash,freeze (none)");
 }
@@ -280,19 +286,19 @@ void add_test(CLI::App& app, CommandLine& line, OptionWords& words)
             [&line](std::string const& text) {
                 line.test_arguments.insert(line.test_arguments.end(), {"--filter", text});
             },
-            "Only the tests whose name contains this")
+            "Run only the tests whose name contains TEXT")
         ->group(group)
         ->type_name("TEXT");
     add_simulation_options(*command, line);
     add_program_options(*command, line);
     add_language_options(*command, line, words);
-    command->footer("What stands behind -- goes to the program, as with run.\n"
-                    "Exit codes: 0 all tests passed, 1 not, or problems in the source.");
+    command->footer("Arguments after -- go to the program, as with run.\n"
+                    "Exit codes: 0 all tests passed, 1 failed tests or errors in the source.");
 }
 
 void add_fmt(CLI::App& app, CommandLine& line)
 {
-    CLI::App* const command = app.add_subcommand("fmt", "Lay the files out in the one way");
+    CLI::App* const command = app.add_subcommand("fmt", "Format the files");
     command->callback([&line] { line.command = Command::fmt; });
     command->add_option("FILE", line.options.load.files, "Janus files, rewritten in place")
         ->required()
@@ -303,21 +309,22 @@ void add_fmt(CLI::App& app, CommandLine& line)
 
 void add_explain(CLI::App& app, CommandLine& line)
 {
-    CLI::App* const command = app.add_subcommand("explain", "Say more about a diagnostic code");
+    CLI::App* const command = app.add_subcommand("explain", "Explain a diagnostic code");
     command->callback([&line] { line.command = Command::explain; });
-    command->add_option("CODE", line.code, "As it is printed, such as S5001")
+    command->add_option("CODE", line.code, "A diagnostic code, such as S5001")
         ->required()
         ->type_name("");
 }
 
 void add_dump(CLI::App& app, CommandLine& line, OptionWords& words)
 {
-    CLI::App* const command = app.add_subcommand("dump", "Print what a phase made of the files");
+    CLI::App* const command = app.add_subcommand("dump", "Print the result of a compiler phase");
     command->callback([&line] { line.command = Command::dump; });
     command
-        ->add_option("PHASE", line.phase,
-                     "ast: as written; program: with every name and type resolved; "
-                     "cpp: the C++ of it")
+        ->add_option(
+            "PHASE", line.phase,
+            "ast: the syntax tree; program: the program with every name and type resolved; "
+            "cpp: the generated C++")
         ->required()
         ->check(CLI::IsMember({"ast", "program", "cpp"}))
         ->type_name("");
@@ -340,8 +347,9 @@ std::vector<std::string> split_program_arguments(std::vector<std::string>& argum
 
 EarlyExit usage_error(std::string const& text, std::string const& command)
 {
-    std::string const help = command.empty() ? "janusc --help" : "janusc " + command + " --help";
-    return {2, "", "janusc: error: " + text + "\nSee `" + help + "`.\n"};
+    std::string const help =
+        command.empty() ? "janusc --help" : fmt::format("janusc {} --help", command);
+    return {2, "", fmt::format("janusc: error: {}\nSee `{}`.\n", text, help)};
 }
 
 bool is_command(CLI::App const& app, std::string const& word)
@@ -357,11 +365,11 @@ std::optional<EarlyExit> missing_command(CLI::App const& app,
     if (arguments.empty())
         return usage_error("no command; to run a program: janusc run FILE.jan", "");
     if (arguments.front().ends_with(".jan"))
-        return usage_error("'" + arguments.front() + "' is no command; to run it: janusc run " +
-                               arguments.front(),
-                           "");
+        return usage_error(
+            fmt::format("'{0}' is not a command; to run it: janusc run {0}", arguments.front()),
+            "");
     if (!arguments.front().starts_with("-") && !is_command(app, arguments.front()))
-        return usage_error("there is no command '" + arguments.front() + "'", "");
+        return usage_error(fmt::format("there is no command '{}'", arguments.front()), "");
     return std::nullopt;
 }
 
@@ -448,7 +456,7 @@ std::variant<CommandLine, EarlyExit> parse_arguments(std::vector<std::string> ar
     } catch (CLI::ParseError const& error) {
         std::string text = error.what();
         if (command == "run" && dynamic_cast<CLI::ExtrasError const*>(&error) != nullptr)
-            text += "\nOptions of the program stand behind --.";
+            text += "\nPut the options of the program after --.";
         bool const known = is_command(app, command);
         return usage_error(text, known ? command : "");
     }

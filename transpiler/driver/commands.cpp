@@ -11,6 +11,7 @@
 #include "syntax/dump/dump.hpp"
 
 #include <filesystem>
+#include <fmt/format.h>
 #include <iostream>
 
 namespace janus::driver {
@@ -21,7 +22,7 @@ std::string report_text(Result const& result, bool json)
 {
     std::string text;
     for (std::string const& problem : result.loaded.unreadable)
-        text += "janusc: error: " + problem + "\n";
+        text += fmt::format("janusc: error: {}\n", problem);
     text += json ? diagnostics::render_json(result.diagnostics, result.loaded.sources)
                  : diagnostics::render_text(result.diagnostics, result.loaded.sources);
     return text;
@@ -63,11 +64,11 @@ int compile_command(CommandLine const& line)
     auto const result = compile(Disk{}, line.options);
     if (int const code = report(*result, line.json))
         return code;
-    std::string const advice = "; name a folder that can be written with --out-dir";
     for (GeneratedFile const& file : result->generated)
         if (auto const problem =
                 write_if_different(fs::path{line.out_folder} / file.name, file.text))
-            return fail(*problem + advice);
+            return fail(
+                fmt::format("{}; name a folder that can be written with --out-dir", *problem));
     if (line.depfile.empty())
         return 0;
     std::vector<std::string> sources;
@@ -75,7 +76,7 @@ int compile_command(CommandLine const& line)
         sources.push_back(fs::absolute(file).lexically_normal().string());
     if (auto const problem =
             write_if_different(line.depfile, depfile_text(line.depfile_target, sources)))
-        return fail(*problem + "; name another file with --depfile");
+        return fail(fmt::format("{}; name another file with --depfile", *problem));
     return 0;
 }
 
@@ -125,7 +126,7 @@ int explain_command(CommandLine const& line)
 {
     auto const code = diagnostics::find_code(line.code);
     if (!code)
-        return fail("there is no diagnostic '" + line.code + "'; codes look like S5001");
+        return fail(fmt::format("there is no diagnostic '{}'; codes look like S5001", line.code));
     std::cout << diagnostics::explanation_page(*code) << std::flush;
     return 0;
 }

@@ -3,6 +3,7 @@
 #include "driver/loader.hpp"
 
 #include <cctype>
+#include <fmt/format.h>
 #include <map>
 
 namespace janus::driver {
@@ -56,12 +57,12 @@ private:
         for (std::size_t index : path_) {
             inside = inside || index == target;
             if (inside)
-                chain += "`" + loaded_.modules[index].path + "` imports ";
+                chain += fmt::format("`{}` imports ", loaded_.modules[index].path);
         }
-        chain += "`" + loaded_.modules[target].path + "`";
+        chain += fmt::format("`{}`", loaded_.modules[target].path);
         Diagnostic problem{Code::S4003, import.syntax->span,
-                           "module `" + loaded_.modules[target].path + "` imports itself" +
-                               (path_.back() == target ? "" : " in a circle")};
+                           fmt::format("module `{}` imports itself{}", loaded_.modules[target].path,
+                                       path_.back() == target ? "" : " through a cycle")};
         problem.note(chain);
         problem.suggest(
             "move what both need into a module of its own, or name the files together as "
@@ -109,10 +110,11 @@ void report_shared_namespaces(Loaded const& loaded, diagnostics::Diagnostics& di
             continue;
         Diagnostic problem{Code::S0008,
                            {index, 0, 0},
-                           "module `" + path + "` has the same C++ namespace as `" +
-                               loaded.modules[entry->second].path + "`"};
-        problem.note("that one is in " + loaded.sources[entry->second].path());
-        problem.suggest("rename one of the files, or give a --module-root above both");
+                           fmt::format("module `{}` has the same C++ namespace as `{}`", path,
+                                       loaded.modules[entry->second].path)};
+        problem.note(
+            fmt::format("the other module is in {}", loaded.sources[entry->second].path()));
+        problem.suggest("rename one of the files, or pass a --module-root that contains both");
         diagnostics.add(std::move(problem));
     }
 }

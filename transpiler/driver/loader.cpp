@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fmt/format.h>
 #include <map>
 #include <optional>
 
@@ -56,16 +57,17 @@ private:
             return;
         }
         if (!file.ends_with(".jan")) {
-            loaded_.unreadable.push_back("'" + file +
-                                         "' is no Janus source: its name does not end in .jan");
+            loaded_.unreadable.push_back(fmt::format(
+                "'{}' is not a Janus source, because its name does not end in .jan", file));
             return;
         }
         std::string root = options_.module_root;
         if (root.empty())
             root = source_folder(file);
         else if (!is_below(absolute(root), absolute(file))) {
-            loaded_.unreadable.push_back("'" + file + "' is not below the module root '" + root +
-                                         "'; name a folder above it with --module-root");
+            loaded_.unreadable.push_back(fmt::format(
+                "'{}' is not below the module root '{}'; name a folder above it with --module-root",
+                file, root));
             return;
         }
         std::optional<std::string> text = files_.read(normal(file));
@@ -80,11 +82,11 @@ private:
     [[nodiscard]] std::string why_unreadable(std::string const& file) const
     {
         if (files_.is_directory(file))
-            return "'" + file + "' is a folder; name the .jan files in it";
+            return fmt::format("'{}' is a folder; name the .jan files in it", file);
         if (files_.exists(file))
-            return "cannot read '" + file +
-                   "'; it is no regular file, or its permissions forbid it";
-        return "there is no file '" + file + "'";
+            return fmt::format(
+                "cannot read '{}'; it is not a regular file, or its permissions forbid it", file);
+        return fmt::format("there is no file '{}'", file);
     }
 
     void mark_named()
@@ -167,22 +169,23 @@ private:
     void report_missing(std::size_t importer, ast::Import const& import, std::string const& wanted)
     {
         bool const standard = wanted.starts_with("std/");
-        Diagnostic problem{Code::S4001, import.span,
-                           "module `" + (standard ? dotted(wanted) : wanted) + "` not found"};
+        Diagnostic problem{
+            Code::S4001, import.span,
+            fmt::format("module `{}` not found", standard ? dotted(wanted) : wanted)};
         if (standard) {
             std::string const near =
                 dotted(std::string{semantics::nearest_name(wanted, semantics::library_paths())});
             problem.note("the standard library has no such module");
             if (!near.empty())
-                problem.suggest("did you mean `" + near + "`?");
+                problem.suggest(fmt::format("did you mean `{}`?", near));
         } else {
             Place const place = places(importer).front();
             auto const path = [&](char const* ending) {
                 return normal((fs::path{place.folder} / (wanted + ending)).string());
             };
-            problem.note(
-                "looked for `" + path(".jan") + "` and `" + path("/mod.jan") + "`" +
-                (places(importer).size() > 1 ? ", then in the folders given with -I" : ""));
+            problem.note(fmt::format(
+                "looked for `{}` and `{}`{}", path(".jan"), path("/mod.jan"),
+                places(importer).size() > 1 ? ", then in the folders given with -I" : ""));
             problem.suggest(
                 "write the path of the file without `.jan`, or name its folder with `-I`");
         }

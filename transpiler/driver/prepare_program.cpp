@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <fmt/format.h>
 #include <iomanip>
 #include <iostream>
 #include <sstream>
@@ -52,17 +53,18 @@ std::string missing_entry_point(CommandLine const& line, semantics::Program cons
     auto const any = [&](auto const& has) {
         return std::any_of(program.modules.begin(), program.modules.end(), has);
     };
-    std::string const file = "'" + line.options.load.files.front() + "'";
+    std::string const& file = line.options.load.files.front();
     auto const has_main = [](semantics::Module const* module) { return module->main != nullptr; };
     if (line.simulates && any(has_main))
         return "";
     if (line.command != Command::test)
         return any(has_main) ? ""
-                             : "nothing to run: " + file +
-                                   " has neither a `main` nor statements outside of functions";
+                             : fmt::format("nothing to run: '{}' has neither a `main` nor "
+                                           "statements outside of functions",
+                                           file);
     return any([](semantics::Module const* module) { return !module->tests.empty(); })
                ? ""
-               : "nothing to test: there is no `test \"name\" do … end` in " + file;
+               : fmt::format("nothing to test: there is no `test \"name\" do … end` in '{}'", file);
 }
 
 /// Where the headers of `use cpp` are looked for: beside the sources, then in the -I folders.

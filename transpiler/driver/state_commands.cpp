@@ -6,6 +6,7 @@
 #include "semantics/program/schema.hpp"
 
 #include <cstdlib>
+#include <fmt/format.h>
 #include <fstream>
 #include <iostream>
 #include <unistd.h>
@@ -16,9 +17,10 @@ namespace {
 
 int exec_tool(CommandLine const& line, Words const& operands)
 {
-    return fail(exec_program(program_folder() / "janus-state",
-                             joined({line.json ? "json" : "text", line.action}, operands)) +
-                "; it comes with the Janus runtime");
+    std::string const problem =
+        exec_program(program_folder() / "janus-state",
+                     joined({line.json ? "json" : "text", line.action}, operands));
+    return fail(fmt::format("{}; it comes with the Janus runtime", problem));
 }
 
 /// False, with the reason on standard error, if the files are no program or `out` fails.

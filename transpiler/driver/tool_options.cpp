@@ -43,18 +43,18 @@ void add_store(CLI::App& command, CommandLine& line)
 void add_state(CLI::App& app, CommandLine& line, std::string& format)
 {
     CLI::App& command =
-        add_tool(app, "state", "Look at or change what grains have stored",
+        add_tool(app, "state", "Inspect or change the stored state of grains",
                  {"ls", "get", "set", "rm", "verify", "dump", "restore"}, line, format);
     add_store(command, line);
     command.footer(
-        "  ls [TYPE]                   the types, or the keys of one\n"
-        "  get TYPE KEY...             a state\n"
-        "  set TYPE KEY... FIELD JSON  changes one field, unless a program has the grain\n"
-        "  rm TYPE KEY...              erases a state, likewise\n"
+        "  ls [TYPE]                   lists the grain types, or the keys of one type\n"
+        "  get TYPE KEY...             prints the state of a grain\n"
+        "  set TYPE KEY... FIELD JSON  changes one field, unless a program owns the grain\n"
+        "  rm TYPE KEY...              erases a state, unless a program owns the grain\n"
         "  verify                      reads all states and compares their checksums\n"
-        "  dump > FILE                 a backup, also while programs run\n"
+        "  dump > FILE                 writes a backup, even while programs run\n"
         "  restore FILE                adds the states that the store lacks\n\n"
-        "Exit codes: 0 fine, 1 some states are damaged, 2 it could not be done.");
+        "Exit codes: 0 success, 1 some states are damaged, 2 the command failed.");
 }
 
 void add_cluster(CLI::App& app, CommandLine& line, std::string& format)
@@ -78,8 +78,8 @@ void add_cluster(CLI::App& app, CommandLine& line, std::string& format)
 
 void add_cert(CLI::App& app, CommandLine& line)
 {
-    CLI::App& command =
-        *app.add_subcommand("cert", "Make a test authority and a certificate for --tls");
+    CLI::App& command = *app.add_subcommand(
+        "cert", "Create a test certificate authority and a certificate for --tls");
     for (char const* const name : {"CLUSTER", "FOLDER"})
         command
             .add_option_function<std::string>(
@@ -94,15 +94,15 @@ void add_cert(CLI::App& app, CommandLine& line)
 
 void add_new(CLI::App& app, CommandLine& line)
 {
-    CLI::App& command = *app.add_subcommand("new", "Make a project: a durable HTTP service");
+    CLI::App& command = *app.add_subcommand("new", "Create a project with a durable HTTP service");
     command.callback([&line] { line.command = Command::new_project; });
     command
         .add_option_function<std::string>(
             "NAME", [&line](std::string const& folder) { line.operands.push_back(folder); },
-            "Its folder; no file in it is overwritten")
+            "The project's folder; existing files are never overwritten")
         ->required()
         ->type_name("");
-    command.add_flag("--cmake", line.uses_cmake, "Make a CMake project of C++ and Janus instead");
+    command.add_flag("--cmake", line.uses_cmake, "Create a CMake project that mixes C++ and Janus");
 }
 
 void add_doctor(CLI::App& app, CommandLine& line)
@@ -115,7 +115,7 @@ void add_doctor(CLI::App& app, CommandLine& line)
 void add_schema(CLI::App& app, CommandLine& line, std::string& format)
 {
     CLI::App& command =
-        add_tool(app, "schema", "What grains store, and what a new version would lose",
+        add_tool(app, "schema", "Show what grains store, or what a new version would lose",
                  {"show", "diff"}, line, format);
     command.callback([&line] { line.command = Command::schema; });
     command.add_option("--module-root", line.options.load.module_root, "As for compile")
@@ -123,9 +123,9 @@ void add_schema(CLI::App& app, CommandLine& line, std::string& format)
     command.add_option("-I", line.options.load.include_folders, "As for compile")
         ->allow_extra_args(false)
         ->type_name("DIR");
-    command.footer("  show FILE...   the schemas of a program, as JSON\n"
-                   "  diff OLD NEW   each is a Janus file, with its imports, or such JSON\n\n"
-                   "Exit codes: 0 fine, 1 data would be lost, 2 it could not be done.");
+    command.footer("  show FILE...   prints the schemas of a program as JSON\n"
+                   "  diff OLD NEW   compares two Janus files, or two such JSON files\n\n"
+                   "Exit codes: 0 success, 1 data would be lost, 2 the command failed.");
 }
 
 } // namespace

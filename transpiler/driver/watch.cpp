@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <fmt/format.h>
 #include <iostream>
 #include <poll.h>
 #include <sys/wait.h>
@@ -43,7 +44,7 @@ void pause_for(int milliseconds)
 
 void print_status(std::string const& text)
 {
-    std::cerr << "janusc: " + text + "\n" << std::flush;
+    std::cerr << fmt::format("janusc: {}\n", text) << std::flush;
 }
 
 class WatchedProgram {
@@ -64,7 +65,7 @@ public:
             ::_exit(start());
         }
         if (pid_ < 0)
-            fail(std::string{"cannot start the program: "} + std::strerror(errno));
+            fail(fmt::format("cannot start the program: {}", std::strerror(errno)));
     }
 
     /// How it has ended, once.
@@ -74,7 +75,7 @@ public:
         if (!is_running() || ::waitpid(pid_, &status, WNOHANG) == 0)
             return std::nullopt;
         pid_ = -1;
-        return WIFEXITED(status) ? "exit code " + std::to_string(WEXITSTATUS(status))
+        return WIFEXITED(status) ? fmt::format("exit code {}", WEXITSTATUS(status))
                                  : std::string{::strsignal(WTERMSIG(status))};
     }
 
@@ -86,7 +87,7 @@ private:
             ::kill(pid_, SIGTERM);
         for (int waited = 0; is_running() && !end(); waited += 5) {
             if (waited == stop_milliseconds) {
-                print_status("the program does not stop and is killed");
+                print_status("the program did not stop in time and is being killed");
                 ::kill(pid_, SIGKILL);
             }
             pause_for(5);
@@ -109,15 +110,16 @@ int watch(std::function<PreparedProgram()> const& prepare,
             break;
         if (program.executable) {
             if (!first)
-                print_status("starting again");
+                print_status("restarting");
             running.restart([&] { return start(*program.executable); });
         } else {
-            print_status(running.is_running() ? "the old program runs on; waiting for a change"
-                                              : "waiting for a change");
+            print_status(running.is_running()
+                             ? "the old program is still running; waiting for a change"
+                             : "waiting for a change");
         }
         while (!stop_requested && program.inputs.are_unchanged()) {
             if (auto const how = running.end())
-                print_status("ended (" + *how + "); waiting for a change");
+                print_status(fmt::format("ended ({}); waiting for a change", *how));
             pause_for(poll_milliseconds);
         }
         pause_for(20); // some editors empty a file before they write it

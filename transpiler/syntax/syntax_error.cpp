@@ -4,6 +4,7 @@
 #include "syntax/repair/foreign_syntax.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <string>
 
 namespace janus::syntax {
@@ -31,7 +32,7 @@ std::string found_text(std::uint32_t token, source::SourceFile const& file, Toke
     auto text = file.text({file.id(), where.begin, where.end});
     constexpr std::size_t max_bytes = 40;
     text = text.substr(0, std::min(text.find('\n'), max_bytes));
-    return "`" + std::string(text) + "`";
+    return fmt::format("`{}`", text);
 }
 
 // Where a token is missing, the place is right after what stands before it.
@@ -69,9 +70,10 @@ Diagnostic unclosed(SyntaxError const& error, source::SourceFile const& file, To
                                : kind == T::brace_open  ? "`}`"
                                                         : "`end`";
     Diagnostic result(error.code, {file.id(), opening.begin, opening.end},
-                      "`" + written + "` is never closed with " + closer);
+                      fmt::format("`{}` is never closed with {}", written, closer));
     if (list.kinds[error.token] != T::end_of_file) {
-        result.at(place_of(error.token, file, list), std::string(closer) + " expected before this");
+        result.at(place_of(error.token, file, list),
+                  fmt::format("{} expected before this", closer));
     }
     return result;
 }
@@ -83,8 +85,8 @@ Diagnostic wrong_closer(SyntaxError const& error, source::SourceFile const& file
     auto const line = file.position(opening.begin).line;
     std::string const written(file.text({file.id(), opening.begin, opening.end}));
     return Diagnostic(error.code, place_of(error.token, file, list),
-                      "`" + written + "` (line " + std::to_string(line) + ") is closed with " +
-                          error.expected + ", not " + found_text(error.token, file, list))
+                      fmt::format("`{}` (line {}) is closed with {}, not {}", written, line,
+                                  error.expected, found_text(error.token, file, list)))
         .at({file.id(), opening.begin, opening.end}, "opened here");
 }
 
@@ -119,24 +121,24 @@ static void explain_braces(Diagnostic& result, SyntaxError const& error, std::ui
                            source::SourceFile const& file, TokenList const& list)
 {
     if (list.kinds[token] == T::brace_open && error.code == Code::P0002) {
-        result.suggest("before a block, put it into parentheses: `({ … })`");
+        result.suggest("before a block, put it in parentheses: `({ … })`");
     }
     if (auto const name = literal_before_block(token, list)) {
         auto const& where = list.tokens[name];
         std::string const written(file.text({file.id(), where.begin, where.end}));
-        result.suggest("before a block, a literal has no space after its name: `" + written +
-                       "{ … }`");
+        result.suggest(fmt::format(
+            "before a block, a literal has no space after its name: `{}{{ … }}`", written));
     }
 }
 
 static Diagnostic superfluous(SyntaxError const& error, std::uint32_t token, source::Span place,
                               std::string const& found, TokenList const& list)
 {
-    Diagnostic result(error.code, place, found + " " + error.expected);
+    Diagnostic result(error.code, place, fmt::format("{} {}", found, error.expected));
     T const before = token == 0 ? T::newline : list.kinds[token - 1];
     if (before == T::comma || before == T::paren_open ||
         in_range(before, T::dot_dot, T::dot_dot_equal)) {
-        result.suggest("a value is expected here, and no variable can be called so");
+        result.suggest("a value is expected here, and a keyword cannot name a variable");
     }
     return result;
 }
@@ -151,8 +153,8 @@ Diagnostic describe(SyntaxError const& error, source::SourceFile const& file, To
     auto const place = place_of(token, file, list);
     auto const found = found_text(token, file, list);
     if (error.code == Code::P0018 && !error.complete) {
-        return Diagnostic(error.code, place, found + " is not Janus")
-            .suggest("write `" + std::string(error.expected) + "`", error.expected);
+        return Diagnostic(error.code, place, fmt::format("{} is not Janus", found))
+            .suggest(fmt::format("write `{}`", error.expected), error.expected);
     }
     if (error.complete) {
         return superfluous(error, token, place, found, list);
@@ -164,36 +166,36 @@ Diagnostic describe(SyntaxError const& error, source::SourceFile const& file, To
     bool const closer = kind == T::keyword_end || kind == T::brace_close ||
                         kind == T::paren_close || kind == T::square_close;
     if (error.code == Code::P0010 && closer) {
-        return {Code::P0001, place, found + " closes nothing that is open here"};
+        return {Code::P0001, place, fmt::format("{} closes nothing that is open here", found)};
     }
     bool const at_end = list.kinds[token] == T::end_of_file;
     std::string expected = error.expected;
     if (error.after != no_token) {
         auto const& word = list.tokens[error.after];
-        expected += " after `" + std::string(file.text({file.id(), word.begin, word.end})) + "`";
+        expected += fmt::format(" after `{}`", file.text({file.id(), word.begin, word.end}));
     }
     Diagnostic result(at_end ? Code::P0013 : error.code, place,
-                      "expected " + expected + ", found " + found);
+                      fmt::format("expected {}, found {}", expected, found));
     bool const head =
         error.code == Code::P0006 && std::string_view(error.expected).starts_with("`do`");
     if (kind == T::equal && head) {
         result.suggest("compare with `==`", "==");
     }
     if (error.code == Code::P0002 && kind != T::keyword_end && starts_statement(kind)) {
-        result.suggest("put it into a block: `do … end`");
+        result.suggest("put it in a block: `do … end`");
     }
     if (error.expected == std::string_view("a `receive` arm") && is_name(kind)) {
         result.suggest("several statements of an arm need `do … end`");
     }
     if (error.code == Code::P0001 && kind == T::keyword_if) {
-        result.suggest("a condition behind a statement is written with `when`", "when");
+        result.suggest("a condition after a statement is written with `when`", "when");
     }
     if (kind == T::identifier &&
         std::string_view(error.expected).find("a hook") != std::string_view::npos) {
         auto const& where = list.tokens[token];
         std::string const near{member_like(file.text({file.id(), where.begin, where.end}))};
         if (!near.empty()) {
-            result.suggest("did you mean `" + near + "`?", near);
+            result.suggest(fmt::format("did you mean `{}`?", near), near);
         }
     }
     explain_braces(result, error, token, file, list);

@@ -5,6 +5,7 @@
 
 #include <csignal>
 #include <cstdlib>
+#include <fmt/format.h>
 #include <iostream>
 #include <list>
 #include <poll.h>
@@ -22,8 +23,8 @@ public:
     void show(std::string const& title, std::size_t others) const
     {
         // A line that wraps could not be erased.
-        write("janusc: " + title.substr(0, 56) +
-              (others == 0 ? "" : ", " + std::to_string(others) + " more"));
+        write(fmt::format("janusc: {}{}", title.substr(0, 56),
+                          others == 0 ? "" : fmt::format(", {} more", others)));
     }
 
 private:
@@ -85,7 +86,7 @@ std::string run_jobs(std::span<Job> jobs, std::filesystem::path const& folder)
         ended->job.succeeded = code == 0;
         std::string tool_output = ended->process.output();
         if (tool_output.empty())
-            tool_output = "cannot run '" + ended->job.command.front() + "'\n";
+            tool_output = fmt::format("cannot run '{}'\n", ended->job.command.front());
         if (!ended->job.succeeded && failure_output.find(tool_output) == std::string::npos)
             failure_output += tool_output;
         running.erase(ended);

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <cstring>
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <utility>
@@ -33,7 +34,7 @@ private:
 
 std::string cannot_write(std::filesystem::path const& path, int error)
 {
-    return "cannot write '" + path.string() + "': " + std::strerror(error);
+    return fmt::format("cannot write '{}': {}", path.string(), std::strerror(error));
 }
 
 bool write_all(int fd, std::string_view content)

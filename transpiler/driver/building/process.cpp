@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <cstring>
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -112,7 +113,8 @@ std::string exec_program(std::filesystem::path const& program,
     std::vector<std::string> words{program.string()};
     words.insert(words.end(), arguments.begin(), arguments.end());
     ::execvp(program.c_str(), argument_pointers(words).data());
-    return "cannot run '" + program.string() + "': " + std::strerror(errno);
+    char const* const reason = std::strerror(errno);
+    return fmt::format("cannot run '{}': {}", program.string(), reason);
 }
 
 } // namespace janus::driver

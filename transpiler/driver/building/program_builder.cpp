@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <fmt/format.h>
 #include <sstream>
 
 namespace janus::driver {
@@ -33,14 +34,16 @@ std::string failure_message(std::string const& tool, std::string const& what,
                             std::string const& tool_output)
 {
     if (std::string const header = missing_header(tool_output); !header.empty())
-        return "janusc: error[C0003]: the C++ header " + header +
-               " of a `use cpp` was not found; CPLUS_INCLUDE_PATH says where else to look\n";
+        return fmt::format("janusc: error[C0003]: the C++ header {} of a `use cpp` was not found; "
+                           "add its folder to CPLUS_INCLUDE_PATH\n",
+                           header);
     if (tool_output.starts_with("cannot run '"))
-        return "janusc: error[C0003]: " + tool_output +
-               "`janusc doctor` says what this machine lacks\n";
-    return "janusc: error[C0003]: '" + tool + "' failed while " + what +
-           "; unless an `extern` does not match its header this is a fault of janusc\n" +
-           tool_output;
+        return fmt::format(
+            "janusc: error[C0003]: {}`janusc doctor` reports what this machine lacks\n",
+            tool_output);
+    return fmt::format("janusc: error[C0003]: '{}' failed while {}; either an `extern` does not "
+                       "match its header, or this is a bug in janusc\n{}",
+                       tool, what, tool_output);
 }
 
 /// One attempt. Throws std::filesystem::filesystem_error where its folders fail it.
@@ -174,7 +177,7 @@ private:
     {
         for (GeneratedFile const& file : files_) {
             if (auto const problem = replace_file(sources() / file.name, file.text)) {
-                built_.messages = "janusc: error: " + *problem + "\n";
+                built_.messages = fmt::format("janusc: error: {}\n", *problem);
                 return false;
             }
         }
@@ -254,9 +257,9 @@ BuiltProgram attempt(Toolchain const& toolchain, BuildCache const* cache,
         return built;
     } catch (fs::filesystem_error const& error) {
         BuiltProgram failed;
-        failed.messages = "janusc: error: cannot build in '" + error.path1().string() +
-                          "': " + error.code().message() +
-                          "; JANUS_CACHE_DIR and TMPDIR say where\n";
+        failed.messages = fmt::format("janusc: error: cannot build in '{}': {}; set "
+                                      "JANUS_CACHE_DIR or TMPDIR to another folder\n",
+                                      error.path1().string(), error.code().message());
         return failed;
     }
 }
@@ -282,11 +285,12 @@ BuiltProgram build_program(Toolchain const& toolchain, BuildCache const& cache,
         if (!built.executable)
             return built;
         discard_precompiled_header(toolchain, cache);
-        problem = problem.value_or("it is full, out of date or was removed");
+        problem = problem.value_or("it is full or out of date, or it was removed");
     }
     if (problem)
-        built.messages = "janusc: warning: built without the cache '" + cache.folder().string() +
-                         "' (" + *problem + "); JANUS_CACHE_DIR names another folder\n";
+        built.messages = fmt::format("janusc: warning: built without the cache '{}' ({}); "
+                                     "set JANUS_CACHE_DIR to another folder\n",
+                                     cache.folder().string(), *problem);
     return built;
 }
 

@@ -246,15 +246,15 @@ std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode, BuildCach
                               : (program_folder() / JANUS_TOOLCHAIN_FILE).lexically_normal();
     std::optional<std::string> const text = read_whole(file);
     if (!text)
-        return ToolchainError{
-            "cannot read '" + file.string() +
-            "', which says how to build a program. It belongs to the Janus runtime; build or "
-            "install that, or name another such file in JANUS_TOOLCHAIN"};
+        return ToolchainError{fmt::format(
+            "cannot read '{}', which describes how to build programs. It is part of the Janus "
+            "runtime; build or install the runtime, or set JANUS_TOOLCHAIN to another such file",
+            file.string())};
     Reader reader{fs::absolute(file), mode};
     std::istringstream lines{*text};
     for (std::string line; std::getline(lines, line);)
         if (!reader.parse(line))
-            return ToolchainError{"'" + file.string() + "' has a line that says nothing: " + line};
+            return ToolchainError{fmt::format("'{}' has an invalid line: {}", file.string(), line)};
     if (std::string problem = link_problem(reader.toolchain, file); !problem.empty())
         return ToolchainError{std::move(problem)};
     apply_environment(reader.toolchain);

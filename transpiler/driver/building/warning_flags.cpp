@@ -1,5 +1,7 @@
 #include "driver/building/warning_flags.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::driver {
 
 std::optional<std::string> apply_warning_flag(std::string_view flag, diagnostics::Policy& policy)
@@ -18,12 +20,12 @@ std::optional<std::string> apply_warning_flag(std::string_view flag, diagnostics
     }
     auto const code = diagnostics::find_code(name);
     if (!code)
-        return "'-W" + std::string{flag} +
-               "' names no diagnostic; write -Werror, -WW0100 or "
-               "-Wno-W0006, with the code as it is printed";
+        return fmt::format("'-W{}' does not name a diagnostic; write, for example, -Werror, "
+                           "-WW0100 or -Wno-W0006",
+                           flag);
     if (diagnostics::info(*code).severity == diagnostics::Severity::error) {
         if (off)
-            return std::string{name} + " is an error, which cannot be switched off";
+            return fmt::format("{} is an error, which cannot be switched off", name);
         return std::nullopt;
     }
     (off ? policy.disabled : policy.enabled).insert(*code);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <fmt/format.h>
 
 namespace janus::syntax {
 
@@ -110,7 +111,7 @@ std::string_view Builder::unescape(std::string_view text, std::uint32_t offset, 
                 std::string const written(text.substr(at, escape.size));
                 report(Code::L0004,
                        {file_.id(), begin, begin + static_cast<std::uint32_t>(escape.size)},
-                       "bad escape `" + written + "`: " + escape.problem);
+                       fmt::format("bad escape `{}`: {}", written, escape.problem));
             }
             value += escape.value;
             at += escape.size;

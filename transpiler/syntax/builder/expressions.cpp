@@ -1,5 +1,6 @@
 #include "syntax/builder/builder.hpp"
 
+#include <fmt/format.h>
 #include <optional>
 
 namespace janus::syntax {
@@ -145,8 +146,8 @@ private:
         if (op.janus != nullptr) {
             b_.diagnostics_.add(
                 diagnostics::Diagnostic(Code::P0018, op_span,
-                                        "`" + std::string(b_.text(token)) + "` is not Janus")
-                    .suggest("write `" + std::string(op.janus) + "`", op.janus));
+                                        fmt::format("`{}` is not Janus", b_.text(token)))
+                    .suggest(fmt::format("write `{}`", op.janus), op.janus));
         }
         ast::Expr* const right = binary(op.level == power_level ? power_level : op.level + 1);
         if (op.level == pipe_level) {

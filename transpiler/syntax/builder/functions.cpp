@@ -1,5 +1,7 @@
 #include "syntax/builder/builder.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::syntax {
 
 using ast::DeclKind;
@@ -54,7 +56,7 @@ ast::Function* Builder::function(NodeView node)
                     result->body = block_of(closure(child));
                 else
                     report(Code::P0006, span(given),
-                           "the parameters of a function are written behind its name");
+                           "the parameters of a function are written after its name");
             }
             break;
         case K::error_head:
@@ -101,10 +103,10 @@ void Builder::function_clause(ast::Function& function, NodeView node,
 void Builder::require_body(ast::Function const& function)
 {
     if (function.body == nullptr) {
-        diagnostics_.add(diagnostics::Diagnostic{Code::P0015, function.name.span,
-                                                 "function `" + std::string(function.name.text) +
-                                                     "` has no body"}
-                             .suggest("add `do … end`, or `extern` if it is written in C++"));
+        diagnostics_.add(
+            diagnostics::Diagnostic{Code::P0015, function.name.span,
+                                    fmt::format("function `{}` has no body", function.name.text)}
+                .suggest("add `do … end`, or `extern` if it is written in C++"));
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include <charconv>
 #include <cstdlib>
+#include <fmt/format.h>
 
 namespace janus::syntax {
 
@@ -113,11 +114,10 @@ ast::Expr* Builder::integer(std::uint32_t token)
     result->suffix = rest.substr(size);
     if (bad_underscores(digits)) {
         report(Code::L0005, result->span,
-               "bad number `" + std::string(text(token)) + "`: `_` stands between digits only");
+               fmt::format("bad number `{}`: `_` is allowed only between digits", text(token)));
     } else if (!result->suffix.empty() && !is_number_suffix(result->suffix)) {
         report(Code::L0005, result->span,
-               "bad number `" + std::string(text(token)) + "`: unknown suffix `" +
-                   std::string(result->suffix) + "`");
+               fmt::format("bad number `{}`: unknown suffix `{}`", text(token), result->suffix));
         result->suffix = {};
     }
     for (char const digit : digits) {
@@ -157,13 +157,13 @@ ast::Expr* Builder::floating(std::uint32_t token)
     bool const near_point =
         point != std::string_view::npos && (number[point - 1] == '_' || number[point + 1] == '_');
     if (bad_underscores(number) || near_point || bad_suffix) {
-        report(Code::L0005, result->span, "bad number `" + std::string(whole) + "`");
+        report(Code::L0005, result->span, fmt::format("bad number `{}`", whole));
         result->suffix = {};
     }
     auto const read = std::from_chars(digits.data(), digits.data() + digits.size(), result->value);
     // One that is too small is zero.
     if (read.ec == std::errc::result_out_of_range && std::strtod(digits.c_str(), nullptr) > 1) {
-        report(Code::L0005, result->span, "bad number `" + std::string(whole) + "`: too large");
+        report(Code::L0005, result->span, fmt::format("bad number `{}`: too large", whole));
     }
     return result;
 }

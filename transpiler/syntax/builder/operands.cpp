@@ -51,7 +51,7 @@ ast::Expr* Builder::member(ast::Expr* base, NodeView node)
         constexpr std::uint64_t largest = 255;
         if (number->too_large || number->high != 0 || number->low > largest ||
             !number->suffix.empty()) {
-            report(Code::L0005, number->span, "a tuple has no such element");
+            report(Code::L0005, number->span, "this is not a valid tuple index");
         } else {
             result->index = static_cast<std::uint32_t>(number->low);
         }

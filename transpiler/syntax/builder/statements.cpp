@@ -1,6 +1,7 @@
 #include "syntax/builder/builder.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::syntax {
 
@@ -118,10 +119,10 @@ ast::Stmt* Builder::modified_statement(NodeView node)
         static_cast<ast::Var*>(result)->visible = true;
     } else if (node.front().kind() == K::declaration) {
         report(Code::P0011, span(node.first()),
-               "`" + std::string(text(node.first())) + "` is written twice");
+               fmt::format("`{}` is written twice", text(node.first())));
     } else {
         report(Code::P0010, span(node.first()),
-               "`" + std::string(text(node.first())) + "` belongs to a declaration");
+               fmt::format("`{}` can only precede a declaration", text(node.first())));
     }
     return result;
 }
@@ -160,7 +161,7 @@ ast::Stmt* Builder::simple_statement(NodeView node)
             continue;
         }
         if (guarded) {
-            report(Code::P0012, span(child), "a statement takes one postfix guard only");
+            report(Code::P0012, span(child), "a statement can have only one postfix guard");
         } else {
             result->guard = guard(child);
         }
@@ -171,7 +172,7 @@ ast::Stmt* Builder::simple_statement(NodeView node)
         (is(node.front().last() - 1, T::keyword_end) ||
          plain->value->kind == ast::ExprKind::match || plain->value->kind == ast::ExprKind::if_)) {
         report(Code::P0012, span(node.find(K::guard)),
-               "a block takes no postfix guard; put it inside an `if`");
+               "a block cannot have a postfix guard; put it inside an `if`");
     }
     result->span = span(node);
     return result;
@@ -232,7 +233,7 @@ ast::Stmt* Builder::let_statement(NodeView node)
             result->type = type(child);
             break;
         case K::guard:
-            report(Code::P0012, span(child), "a declaration takes no postfix guard");
+            report(Code::P0012, span(child), "a declaration cannot have a postfix guard");
             break;
         default:
             result->value = value(child);

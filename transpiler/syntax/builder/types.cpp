@@ -27,7 +27,7 @@ ast::Type* Builder::type(NodeView node)
     result->span = span(node);
     if (at == parts.size()) {
         report(diagnostics::Code::P0005, span(parts.back()),
-               "expected the type of the errors after `!`; `!T` stands for any error");
+               "expected an error type after `!`; write `!T` to allow any error");
         result->right = left;
         return result;
     }

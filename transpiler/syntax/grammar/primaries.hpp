@@ -28,7 +28,7 @@ struct expect_branch {
 };
 struct expect_arm_body {
     static constexpr Code code = Code::P0002;
-    static constexpr char const* text = "what this arm does";
+    static constexpr char const* text = "the body of this arm";
 };
 
 struct simple_post;

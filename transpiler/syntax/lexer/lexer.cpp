@@ -4,6 +4,7 @@
 #include "syntax/lexer/state.hpp"
 
 #include <array>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::syntax {
@@ -76,12 +77,12 @@ bool Lexer::check_text()
     if (auto const nul = text_.find('\0'); nul != std::string_view::npos) {
         auto const at = static_cast<std::uint32_t>(nul);
         report(Code::L0001, at, at + 1,
-               "NUL byte at offset " + std::to_string(nul) + ": this is not a text file");
+               fmt::format("NUL byte at offset {}: this is not a text file", nul));
         return false;
     }
     if (auto const invalid = source::find_invalid_utf8(text_)) {
         auto const at = static_cast<std::uint32_t>(*invalid);
-        report(Code::L0007, at, at + 1, "invalid UTF-8 at byte offset " + std::to_string(*invalid));
+        report(Code::L0007, at, at + 1, fmt::format("invalid UTF-8 at byte offset {}", *invalid));
         return false;
     }
     return true;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <fmt/format.h>
 #include <string>
 #include <utility>
 
@@ -56,9 +57,9 @@ constexpr auto first_spelling = [] {
 std::string_view invisible_character(std::string_view character)
 {
     constexpr auto invisible = std::to_array<std::pair<std::string_view, std::string_view>>({
-        {"\xC2\xA0", "U+00A0 (a space that does not break)"},
+        {"\xC2\xA0", "U+00A0 (a no-break space)"},
         {"\xC2\xAD", "U+00AD (a soft hyphen)"},
-        {"\xE2\x80\x8B", "U+200B (a space without width)"},
+        {"\xE2\x80\x8B", "U+200B (a zero-width space)"},
         {"\xE2\x80\x8C", "U+200C"},
         {"\xE2\x80\x8D", "U+200D"},
         {"\xE2\x80\x8E", "U+200E"},
@@ -163,8 +164,8 @@ bool Lexer::lex_foreign_string()
         if (end == std::string_view::npos || end > text_.find('\n', at_))
             return false;
         report(Code::L0001, at_, at_ + static_cast<std::uint32_t>(open.size()),
-               (open == "`" ? std::string("a backtick") : "`" + std::string(open) + "`") +
-                   " begins no string: strings stand between `\"`");
+               fmt::format("{} does not begin a string; enclose strings in `\"`",
+                           open == "`" ? "a backtick" : fmt::format("`{}`", open)));
         // The last byte of the one quote and the first of the other stand for the usual ones.
         auto const begin = at_ + static_cast<std::uint32_t>(open.size()) - 1;
         at_ = static_cast<std::uint32_t>(end) + 1;
@@ -186,9 +187,10 @@ void Lexer::lex_bad_character()
     if (character == "$" || character == "\xC2\xA7") {
         result_.damaged.push_back(begin);
         diagnostics_.add(
-            diagnostics::Diagnostic(Code::C0001, {file_.id(), begin, at_},
-                                    "compile-time code with `" + character + "` is not supported")
-                .suggest("leave it out; `$` is for interpolated text: `$\"{name}\"`"));
+            diagnostics::Diagnostic(
+                Code::C0001, {file_.id(), begin, at_},
+                fmt::format("compile-time code with `{}` is not supported", character))
+                .suggest("remove it; `$` begins an interpolated string: `$\"{name}\"`"));
         return;
     }
     bool const visible = size > 1 || static_cast<unsigned char>(character[0]) > 0x20;
@@ -196,13 +198,14 @@ void Lexer::lex_bad_character()
         result_.damaged.push_back(begin);
         diagnostics_.add(
             diagnostics::Diagnostic(Code::L0001, {file_.id(), begin, at_},
-                                    "character " + std::string(code) + " is no white space")
+                                    fmt::format("character {} is not valid white space", code))
                 .suggest("write a space", " "));
         return;
     }
-    auto name = visible ? "`" + character + "`"
-                        : "with code " + std::to_string(static_cast<int>(character[0]));
-    diagnostics::Diagnostic bad(Code::L0001, {file_.id(), begin, at_}, "bad character " + name);
+    auto const name = visible ? fmt::format("`{}`", character)
+                              : fmt::format("with code {}", static_cast<int>(character[0]));
+    diagnostics::Diagnostic bad(Code::L0001, {file_.id(), begin, at_},
+                                fmt::format("bad character {}", name));
     if (size > 1) {
         bad.note("names are plain ASCII; other characters belong in strings and comments");
         // One report for a run of such characters.

@@ -134,7 +134,7 @@ void BlockRepair::take(std::uint32_t token)
     } else if (is_end_before_else(token)) {
         drop(token);
         // The line break behind it goes as well: there is one before.
-        report(Code::P0001, "must stand on the line of `end`");
+        report(Code::P0001, "must be on the same line as `end`");
         result_.errors.back().complete = true;
     } else if (token > 0 && kind(token) == T::newline && is_end_before_else(token - 1)) {
         drop(token);

@@ -1,5 +1,6 @@
 #include "syntax/repair/foreign_syntax.hpp"
 
+#include <fmt/format.h>
 #include <string>
 #include <utility>
 
@@ -25,7 +26,7 @@ public:
             return not_janus(at_ - 1, at_, "write `!=`", "!=");
         if (touches(at_, T::greater) && kind(at_ - 1) == T::less) {
             bool const text = at_ > 1 && is_string(kind(at_ - 2));
-            return text ? not_janus(at_ - 1, at_, "texts are joined with `++`", "++")
+            return text ? not_janus(at_ - 1, at_, "strings are joined with `++`", "++")
                         : not_janus(at_ - 1, at_, "write `!=`", "!=");
         }
         if (auto const sign = increment_operator(); sign != 0)
@@ -33,7 +34,7 @@ public:
                              kind(sign) == T::minus ? "write `-= 1`" : "write `+= 1`");
         if (touches(at_, T::exclamation) && is_name(kind(at_ - 1)) &&
             kind(at_ + 1) == T::paren_open)
-            return not_janus(at_ - 1, at_, "write `" + text(at_ - 1, at_ - 1) + "`",
+            return not_janus(at_ - 1, at_, fmt::format("write `{}`", text(at_ - 1, at_ - 1)),
                              text(at_ - 1, at_ - 1));
         bool const counts =
             kind(at_) == T::semicolon || kind(at_) == T::keyword_var ||
@@ -41,7 +42,7 @@ public:
             (kind(line() + 1) == T::paren_open && is_name(kind(at_)) && is_name(kind(at_ - 1)));
         if (counts && kind(line()) == T::keyword_for)
             return Diagnostic(Code::P0018, span(line(), line()),
-                              "`for` goes through ranges and collections")
+                              "`for` iterates over ranges and collections")
                 .suggest("write `for i in 0..<n do` or `while … do`");
         if (auto const mark = ternary(); mark != 0)
             return not_janus(mark, mark, "write `if … do … else … end`");
@@ -83,7 +84,7 @@ private:
                          std::string replacement = {}) const
     {
         return Diagnostic(Code::P0018, span(first, last),
-                          "`" + text(first, last) + "` is not Janus")
+                          fmt::format("`{}` is not Janus", text(first, last)))
             .suggest(std::move(help), std::move(replacement));
     }
 
@@ -124,7 +125,7 @@ private:
         auto const first = line();
         std::string const word = text(first, first);
         if (at_ == first && kind(at_) == T::keyword_unless)
-            return Diagnostic(Code::P0018, span(at_, at_), "`unless` follows what it is about")
+            return Diagnostic(Code::P0018, span(at_, at_), "`unless` can only follow a statement")
                 .suggest("write `if not … do`, or `println(x) unless x > 4`");
         if (word == "until" && kind(at_) == T::keyword_do)
             return not_janus(first, first, "write `while not … do`");
@@ -133,12 +134,13 @@ private:
         if (word == "cond" && kind(at_) == T::keyword_do)
             return not_janus(first, first, "write `if … do … else if … do … end`");
         if (word == "defmodule" && kind(at_) == T::keyword_do)
-            return not_janus(first, first, "a file is a module: leave it out, and its `end`");
+            return not_janus(first, first,
+                             "every file is already a module; remove `defmodule` and its `end`");
         if (word == "type" && kind(at_) == T::keyword_struct)
-            return not_janus(first, at_, "write `struct " + text(at_ - 1, at_ - 1) + "`");
+            return not_janus(first, at_, fmt::format("write `struct {}`", text(at_ - 1, at_ - 1)));
         bool const binding = kind(first) == T::keyword_let || kind(first) == T::keyword_var;
         if (kind(at_) == T::keyword_else && binding)
-            return Diagnostic(Code::P0018, span(at_, at_), "a `let` has no `else`")
+            return Diagnostic(Code::P0018, span(at_, at_), "a `let` cannot have an `else`")
                 .suggest("write `let value = … ?? return`, or `if let Some(value) = … do`");
         if (auto const word_try = foreign_try(); word_try != 0)
             return not_janus(word_try, word_try + 1,
@@ -147,30 +149,32 @@ private:
         if (at_ > 0 && kind(first) == T::keyword_match && kind(at_ - 1) == T::keyword_with)
             return not_janus(at_ - 1, at_ - 1, "write `do`", "do");
         if (word == "import" && kind(at_) == T::dot && kind(at_ + 1) == T::brace_open)
-            return not_janus(first, first, "some of a module's names are chosen with `use`", "use");
+            return not_janus(first, first, "import individual names with `use`", "use");
         if (kind(at_) == T::colon && at_ > first && kind(at_ - 1) == T::paren_close &&
             (kind(first) == T::keyword_func || kind(first + 1) == T::keyword_func))
-            return not_janus(at_, at_, "the result of a function stands behind `->`", " ->");
+            return not_janus(at_, at_, "write the return type after `->`", " ->");
         if (text(at_, at_) == "elif" || text(at_, at_) == "elsif")
             return not_janus(at_, at_, "write `else if`", "else if");
         if (text(at_, at_) == "extends")
-            return not_janus(at_, at_, "write what it can do as `impl Trait for Type { … }`");
+            return not_janus(at_, at_,
+                             "Janus has no inheritance; write `impl Trait for Type { … }`");
         if (kind(at_) == T::keyword_else && at_ == first && at_ > 1 &&
             kind(at_ - 2) == T::keyword_end)
             return Diagnostic(Code::P0001, span(at_ - 2, at_ - 2), "this `end` closes the `if`")
-                .suggest("leave it out: `else` comes before the `end`")
+                .suggest("remove it, because `else` comes before the `end`")
                 .at(span(at_, at_), "`else` has no `if`");
         if (word == "class")
             return not_janus(first, first, "write `struct Name { field: Type }`, or an `actor`");
         // `int add(int a)`; a call has one name before its parenthesis.
         if (is_name(kind(first)) && is_name(kind(first + 1)) && kind(first + 2) == T::paren_open &&
             error_.code == Code::P0001)
-            return not_janus(first, first + 1,
-                             "write `func " + text(first + 1, first + 1) + "(x: i64) -> i64 do`");
+            return not_janus(
+                first, first + 1,
+                fmt::format("write `func {}(x: i64) -> i64 do`", text(first + 1, first + 1)));
         if (word == "def" && kind(at_) == T::colon)
             return not_janus(first, first, "write `func name(x: Type) do … end`", "func");
         if (word == "public" || word == "private" || word == "protected" || word == "static")
-            return not_janus(first, first, "leave it out; `pub` shows a name to other files");
+            return not_janus(first, first, "remove it; `pub` makes a name visible to other files");
         return std::nullopt;
     }
 
@@ -199,21 +203,24 @@ private:
             std::string const type = text(at_ - 2, at_ - 2);
             return Diagnostic(Code::P0018, span(at_ - 2, at_ - 1),
                               "a variable needs `let` or `var`")
-                .suggest("write `let " + text(at_ - 1, at_ - 1) +
-                         (type == "auto" ? "" : ": " + type) + " = …`");
+                .suggest(fmt::format("write `let {}{} = …`", text(at_ - 1, at_ - 1),
+                                     type == "auto" ? "" : fmt::format(": {}", type)));
         }
         if (kind(at_) == T::comma && at_ == line() + 1 && is_name(kind(at_ - 1)))
-            return Diagnostic(Code::P0018, span(at_, at_), "several names need a pattern")
+            return Diagnostic(Code::P0018, span(at_, at_),
+                              "declaring several names requires a pattern")
                 .suggest("write `let (a, b) = …`");
         if (auto value = foreign_collection())
             return value;
         bool const begins = kind(at_ - 1) == T::paren_open || kind(at_ - 1) == T::comma;
         if (kind(at_) == T::keyword_var && begins)
-            return Diagnostic(Code::P0018, span(at_, at_), "a parameter is no `var`")
-                .suggest("leave `var` out, and copy the value inside: `var x = x`");
+            return Diagnostic(Code::P0018, span(at_, at_),
+                              "a parameter cannot be declared with `var`")
+                .suggest("remove `var`, and copy the value in the body: `var x = x`");
         bool const field = kind(at_) == T::keyword_var || kind(at_) == T::keyword_let;
         if (field && error_.expected == std::string_view("`:` and the type of the field"))
-            return not_janus(at_, at_, "leave it out: the fields of a `var` can be changed");
+            return not_janus(at_, at_,
+                             "remove it; fields are mutable when the struct is in a `var`");
         if (touches(at_, T::string) && text(at_ - 1, at_ - 1) == "f")
             return not_janus(at_ - 1, at_ - 1, "write `$`", "$");
         // `(x: i64) => x + 1`
@@ -235,14 +242,15 @@ private:
         bool const inside = error_.expected == std::string_view("`,` or `]`") ||
                             error_.expected == std::string_view("`,` or `)`");
         if (kind(at_) == T::keyword_for && inside)
-            return Diagnostic(Code::P0018, span(at_, at_), "a `for` makes no list")
+            return Diagnostic(Code::P0018, span(at_, at_), "Janus has no list comprehensions")
                 .suggest("write `xs.map(|x| …)`, or `xs.filter(|x| …)`");
         if (kind(at_) == T::keyword_if && on_line(T::keyword_else))
             return not_janus(at_, at_, "write `if … do … else … end`");
         if (kind(at_) == T::percent && kind(at_ + 1) == T::brace_open)
             return not_janus(at_, at_, "a map is written `{\"a\": 1}`");
         if (kind(at_) == T::comma && kind(line()) == T::keyword_return)
-            return Diagnostic(Code::P0018, span(at_, at_), "several results are one tuple")
+            return Diagnostic(Code::P0018, span(at_, at_),
+                              "several results must be returned as a tuple")
                 .suggest("write `return (a, b)`");
         if (text(at_ - 1, at_ - 1) == "chan")
             return not_janus(at_ - 1, at_ - 1, "write `Channel[i64].new()`");
@@ -293,8 +301,8 @@ private:
         if (type == "map")
             type = "Map[…]";
         return Diagnostic(Code::P0006, span(at_, at_),
-                          "expected `:` before the type, found `" + text(at_, at_) + "`")
-            .suggest("write `" + name + ": " + type + "`");
+                          fmt::format("expected `:` before the type, found `{}`", text(at_, at_)))
+            .suggest(fmt::format("write `{}: {}`", name, type));
     }
 
     /// `actor do`, `test do`.
@@ -308,8 +316,9 @@ private:
         if (!named && word != T::word_test)
             return std::nullopt;
         return Diagnostic(Code::P0004, span(at_, at_),
-                          (named ? "expected a name after `" : "expected a string after `") +
-                              text(at_ - 1, at_ - 1) + "`, found `" + text(at_, at_) + "`");
+                          fmt::format("expected a {} after `{}`, found `{}`",
+                                      named ? "name" : "string", text(at_ - 1, at_ - 1),
+                                      text(at_, at_)));
     }
 
     SyntaxError const& error_;

@@ -145,7 +145,7 @@ private:
         for (auto at = token; at <= end; ++at)
             list.kinds[at] = T::semicolon;
         result_.errors.push_back({diagnostics::Code::P0018, token, no_token,
-                                  "begins no block: write `call() catch |error| do … end`",
+                                  "does not begin a block; write `call() catch |error| do … end`",
                                   no_token, true});
     }
 
