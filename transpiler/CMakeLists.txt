@@ -1,14 +1,14 @@
-# janus_compiler: the transpiler as a library without I/O. janusc: its command line.
+# Builds janus_compiler, the transpiler as a library, and janusc, its command-line program.
 
 janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}")
 janus_choose_platform(sources)
 set(main_source "${CMAKE_CURRENT_SOURCE_DIR}/driver/main.cpp")
 list(FIND sources "${main_source}" main_position)
 list(REMOVE_ITEM sources "${main_source}")
-# Its operator new is for programs that only compile, not for a library.
+# allocation.cpp replaces operator new. That suits programs that only compile, but not a library.
 set(allocation_source "${CMAKE_CURRENT_SOURCE_DIR}/driver/allocation.cpp")
 list(REMOVE_ITEM sources "${allocation_source}")
-# Sanitizers bring their own.
+# Sanitizers provide their own operator new.
 if(NOT JANUS_SANITIZE)
   add_library(janus_allocation OBJECT "${allocation_source}")
   janus_own_target(janus_allocation)
@@ -21,7 +21,7 @@ endif()
 
 add_library(janus_compiler STATIC ${sources})
 
-# Makes a folder of templates/ a part of the program. `header` declares the functions to read it.
+# Embeds a folder of templates/ in the program. `header` declares the functions that read it.
 function(janus_embed_templates folder header)
   set(templates "${PROJECT_SOURCE_DIR}/templates/${folder}")
   cmake_path(GET header STEM name)
@@ -52,7 +52,7 @@ janus_compile_as_one(driver driver)
 set_source_files_properties("${CMAKE_CURRENT_SOURCE_DIR}/diagnostics/json_string.cpp" PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -Og)
 target_include_directories(janus_compiler PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
-# From janusc's own place to what `run` builds programs with.
+# The path of toolchain.txt relative to the folder of janusc, so that an installation can be moved.
 file(RELATIVE_PATH toolchain_file
   "/${CMAKE_INSTALL_BINDIR}" "/${CMAKE_INSTALL_LIBDIR}/janus/toolchain.txt")
 target_compile_definitions(janus_compiler PRIVATE
@@ -85,11 +85,11 @@ if(TARGET janus_allocation)
   target_link_libraries(janusc PRIVATE janus_allocation)
 endif()
 
-# What `cmake --install` takes; no tests, no examples.
+# Builds everything that `cmake --install` needs, without tests and examples.
 add_custom_target(janus_installed DEPENDS janusc janus_runtime janus-state)
 
-# What makes the first `janusc run` as quick as later ones. A project that embeds Janus has no use
-# for it.
+# Precompiles the runtime, so that the first `janusc run` is as fast as later ones. A project that
+# embeds Janus does not need this.
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_CROSSCOMPILING)
   janus_folder_headers(runtime_headers "${PROJECT_SOURCE_DIR}/runtime-lib/include")
   set(stamp "${CMAKE_CURRENT_BINARY_DIR}/precompiled-$<CONFIG>.stamp")

@@ -7,8 +7,8 @@
 
 namespace janus::diagnostics {
 
-/// The registry of diagnostic codes: which exist, how severe each is unless the user says
-/// otherwise, and a short title. Constant data; any thread may read it.
+/// The registry of diagnostic codes, with the default severity and a short title for each. The data
+/// is constant, so any thread may read it.
 
 enum class Severity : std::uint8_t { error, warning, note, hint };
 
@@ -26,14 +26,14 @@ struct CodeInfo {
     std::string_view title;
 };
 
-/// All codes, in the order of the enumeration.
+/// Returns all codes, in the order of the enumeration.
 [[nodiscard]] std::span<CodeInfo const> all_codes() noexcept;
 [[nodiscard]] CodeInfo const& info(Code code) noexcept;
 /// Finds a code by its name, for example `S0001`.
 [[nodiscard]] std::optional<Code> find_code(std::string_view name) noexcept;
 
 [[nodiscard]] std::string_view name_of(Code code) noexcept;
-/// The word printed in front of `[CODE]`.
+/// Returns the word that is printed in front of `[CODE]`.
 [[nodiscard]] std::string_view name_of(Severity severity) noexcept;
 
 } // namespace janus::diagnostics

@@ -9,25 +9,25 @@
 
 namespace janus::diagnostics {
 
-/// A second place that helps to understand a diagnostic ("`reply` bound here").
+/// A related source location that helps to understand a diagnostic, such as "`reply` bound here".
 struct Place {
     source::Span span;
     std::string text;
 };
 
-/// One finding about the source. A plain value: phases build it with the chainable setters
-/// and hand it to `Diagnostics`.
+/// One error, warning or hint about the source. A compiler phase builds it with the chainable
+/// setters and passes it to `Diagnostics`.
 ///
-/// Messages are lower case, without a full stop, with code in backticks; they describe what
-/// is wrong here before naming a rule.
+/// A message begins in lower case, has no full stop and puts code in backticks. It describes what
+/// is wrong at this location before it names a rule.
 struct Diagnostic {
     Code code{};
     Severity severity{};
     source::Span span;
     std::string message;
-    /// Lines printed as `= text`: why this is so.
+    /// Explanations of the problem, each printed on a line of its own as `= text`.
     std::vector<std::string> notes;
-    /// Advice; printed after `help:`.
+    /// A suggestion for fixing the problem, printed after `help:`.
     std::string help;
     /// The text that would replace `span` if the help were followed; empty if there is none.
     std::string replacement;

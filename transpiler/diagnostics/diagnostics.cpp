@@ -9,10 +9,11 @@ namespace janus::diagnostics {
 
 namespace {
 
-// Later phases may report at earlier places, so more is kept than is shown.
+// More diagnostics are kept than shown, because a later phase may report one earlier in the file.
 constexpr std::size_t max_kept_per_file = 1000;
 
-// A name may be a megabyte long; what is said about it is not. Cut between characters.
+// Removes the middle of a very long message, which may quote a name that is a megabyte long. The
+// cuts never split a UTF-8 sequence.
 void shorten(std::string& text)
 {
     constexpr std::size_t max_bytes = 1000;

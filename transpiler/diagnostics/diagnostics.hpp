@@ -11,7 +11,7 @@
 
 namespace janus::diagnostics {
 
-/// The options `-W…`: which codes to show and how seriously to take them.
+/// The effect of the `-W…` options: which codes are shown, and which count as errors.
 struct Policy {
     std::set<Code> enabled;
     std::set<Code> disabled;
@@ -20,9 +20,9 @@ struct Policy {
     bool warnings_are_errors = false;
 };
 
-/// The sink all phases report into. It applies the user's policy, drops exact repetitions
-/// and bounds what one file can produce, so that a hopeless input stays readable and cheap.
-/// Used by one thread at a time.
+/// The sink that all phases report into. It applies the user's policy, drops duplicates and limits
+/// the diagnostics per file, so that badly broken input produces readable output quickly. Only one
+/// thread may use it at a time.
 class Diagnostics {
 public:
     static constexpr std::size_t max_errors_per_file = 20;
@@ -31,13 +31,13 @@ public:
     explicit Diagnostics(Policy policy) : policy_(std::move(policy)) {}
 
     void add(Diagnostic diagnostic);
-    /// Shorthand for the common case of a bare message.
+    /// Adds a diagnostic that consists of only a message.
     Diagnostics& report(Code code, source::Span span, std::string message);
 
-    /// The diagnostics to show: by file and position, at most `max_errors_per_file` errors for each
-    /// file.
+    /// Returns the diagnostics to show, ordered by file and position, with at most
+    /// `max_errors_per_file` errors for each file.
     [[nodiscard]] std::vector<Diagnostic> sorted() const;
-    /// How many errors of a file `sorted()` leaves out.
+    /// Returns how many errors of a file `sorted()` leaves out.
     [[nodiscard]] std::size_t hidden_errors(std::uint32_t file) const;
 
     [[nodiscard]] std::size_t error_count() const noexcept { return errors_; }

@@ -13,7 +13,7 @@ struct Range {
     char32_t last;
 };
 
-// Blocks rather than single characters: enough to keep carets in place in real text.
+// These tables list whole Unicode blocks. That is imprecise, but good enough to align carets.
 constexpr std::array<Range, 9> zero_width{{{0x0300, 0x036F},
                                            {0x0483, 0x0489},
                                            {0x0591, 0x05BD},

@@ -6,14 +6,14 @@
 
 namespace janus::diagnostics {
 
-/// How source text looks on a terminal. Pure functions; may be called from any thread.
+/// Functions for showing source text on a terminal. They are pure, so any thread may call them.
 
-/// How many columns a piece of UTF-8 text takes: wide East Asian characters and emoji count
-/// two, combining marks none, a byte that is not UTF-8 one.
+/// Returns how many columns UTF-8 text occupies. Wide East Asian characters and emoji count as two,
+/// combining marks as none, and each invalid byte as one.
 [[nodiscard]] std::size_t display_width(std::string_view text) noexcept;
 
-/// The text with each tab shown as four spaces and each other control character or byte
-/// that is not UTF-8 as `?`, so that what is printed below it lines up.
+/// Returns the text with each tab replaced by four spaces, and each other control character or
+/// invalid byte by `?`, so that carets printed below it line up.
 [[nodiscard]] std::string printable(std::string_view text);
 
 } // namespace janus::diagnostics

@@ -7,19 +7,19 @@
 
 namespace janus::diagnostics {
 
-/// The texts of `janusc explain CODE`. Constant data; any thread may read it.
+/// What `janusc explain CODE` prints about a code. The data is constant.
 struct Explanation {
     Code code;
-    /// The problem in a sentence or two, and its solution.
+    /// A sentence or two about the problem and its solution.
     std::string_view text;
-    /// A source that produces exactly this finding; empty where that takes more than one file.
+    /// A program that produces this diagnostic, or the empty string if there is no short example.
     std::string_view example;
 };
 
-/// Null for the few codes that nothing reports yet.
+/// Returns the explanation of a code, or null if the code has none.
 [[nodiscard]] Explanation const* explanation(Code code) noexcept;
 
-/// Title, text and example, indented by four spaces, as one page. Ends with a newline.
+/// Returns the title, the explanation and the indented example as text that ends with a newline.
 [[nodiscard]] std::string explanation_page(Code code);
 
 } // namespace janus::diagnostics

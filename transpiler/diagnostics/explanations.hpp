@@ -6,7 +6,7 @@
 
 namespace janus::diagnostics {
 
-/// The texts behind `explanation()`, split by the phase that reports the code. Constant data.
+/// Return the tables that `explanation()` searches, one for each phase that reports codes.
 [[nodiscard]] std::span<Explanation const> syntax_explanations() noexcept;
 [[nodiscard]] std::span<Explanation const> semantic_explanations() noexcept;
 

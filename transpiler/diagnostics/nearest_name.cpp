@@ -12,7 +12,8 @@ namespace {
 
 constexpr std::size_t too_far = 1000;
 
-/// The name in other languages, and the names here. The first one that is a candidate is meant.
+/// Names from other languages with their Janus equivalents. The first equivalent that is among the
+/// candidates is suggested.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 34> foreign_names{{
     {"size", "len"},
     {"length", "len"},
@@ -50,7 +51,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 34> foreign_
     {"dict", "HashMap"},
 }};
 
-/// Without what different conventions spell differently: `toUpper`, `to_upper`.
+/// Returns the name in lower case and without underscores, so that `toUpper` equals `to_upper`.
 std::string folded(std::string_view name)
 {
     std::string made;
@@ -60,7 +61,8 @@ std::string folded(std::string_view name)
     return made;
 }
 
-/// In a short word more changes make another word.
+/// Returns 1 or 2 for a plausible typo, and `too_far` otherwise. Short words are allowed fewer
+/// edits, because a few edits turn them into unrelated words.
 std::size_t distance_between(std::string_view wanted, std::string_view candidate)
 {
     std::size_t const longer = std::max(wanted.size(), candidate.size());
@@ -77,13 +79,13 @@ std::size_t distance_between(std::string_view wanted, std::string_view candidate
     bool const too_short = shorter < 2 && wanted.front() != wanted.back();
     if (distance == 1)
         return too_short || other_word ? too_far : 1;
-    // Letters only left out or only added say more than changed ones: `sqroot`, `sqrt`.
+    // Two edits are more plausible if both are omissions or both are additions, as in `sqroot`.
     bool const alike = shorter > 5 || (shorter > 3 && longer - shorter == 2);
     bool const same_start = folded(wanted).substr(0, 1) == folded(candidate).substr(0, 1);
     return distance == 2 && alike && same_start ? 2 : too_far;
 }
 
-/// How many letters at the start and the end are the same.
+/// Returns the length of the common prefix plus the length of the common suffix.
 std::size_t shared_ends(std::string_view left, std::string_view right)
 {
     auto const start = std::mismatch(left.begin(), left.end(), right.begin(), right.end());
@@ -142,7 +144,7 @@ std::string_view nearest_name(std::string_view wanted,
         if (distance == too_far || distance > best)
             continue;
         std::size_t const shared = shared_ends(wanted, candidate);
-        // The last part makes the answer the same whatever the order of the candidates.
+        // Ties are broken alphabetically, so that the order of the candidates does not matter.
         if (distance < best || shared > best_shared ||
             (shared == best_shared && candidate < nearest)) {
             nearest = candidate;

@@ -1,4 +1,4 @@
-/// The name somebody may have meant.
+/// Finds the name that the programmer probably meant, for "did you mean" suggestions.
 #pragma once
 
 #include "diagnostics/diagnostic.hpp"
@@ -9,21 +9,23 @@
 
 namespace janus::diagnostics {
 
-/// The candidate nearest to `wanted`: one change in a short word, two in a long one; or what other
-/// languages call so. Empty if there is none.
+/// Returns the candidate that is most similar to `wanted`, allowing one edit in a short word and
+/// two in a long word. Otherwise returns the Janus equivalent of a name from another language, such
+/// as `len` for `size`, or the empty string.
 std::string_view nearest_name(std::string_view wanted,
                               std::vector<std::string_view> const& candidates);
 
-/// As `nearest_name`; one of `preferred` wins unless another is nearer.
+/// Searches both lists. A name from `preferred` wins unless a name from `others` is more similar.
 std::string_view nearest_name(std::string_view wanted,
                               std::vector<std::string_view> const& preferred,
                               std::vector<std::string_view> const& others);
 
-/// "did you mean `name`?" for the nearest candidate. False, and nothing is said, if there is none.
+/// Adds "did you mean `name`?" to `problem` if a candidate is similar. Returns whether it did.
 bool suggest_nearest(Diagnostic& problem, std::string_view wanted,
                      std::vector<std::string_view> const& candidates);
 
-/// Letters inserted, removed, changed or exchanged with their neighbour.
+/// Returns how many insertions, deletions, substitutions and swaps of adjacent letters turn `left`
+/// into `right` (the optimal string alignment distance).
 std::size_t edit_distance(std::string_view left, std::string_view right);
 
 } // namespace janus::diagnostics

@@ -5,7 +5,7 @@
 
 namespace janus::diagnostics {
 
-/// A piece of source in a message.
+/// Returns source text in backticks, for use in a message.
 inline std::string quoted(std::string_view source)
 {
     return "`" + std::string{source} + "`";

@@ -8,27 +8,27 @@
 
 namespace janus::diagnostics {
 
-/// Turns findings into text. Pure: nothing is printed here. May be called from any thread.
+/// Functions that turn diagnostics into text. They print nothing, and any thread may call them.
 
-/// One diagnostic in the form people read: place, message, source line with carets, reasons,
-/// help and second places. Ends with a newline.
+/// Formats one diagnostic for people: the location, the message, the source line with carets, the
+/// notes, the help and the related locations. The result ends with a newline.
 [[nodiscard]] std::string render_text(Diagnostic const& diagnostic,
                                       source::SourceSet const& sources);
 
-/// Everything in the sink in the order of the files, a note for files that had more errors
-/// than are shown, and the line that counts. Empty if there is nothing to say.
+/// Formats all diagnostics in file order, with a note for each file that had more errors than are
+/// shown, and a final line with the totals. Returns the empty string if there are no diagnostics.
 [[nodiscard]] std::string render_text(Diagnostics const& diagnostics,
                                       source::SourceSet const& sources);
 
-/// One diagnostic as one line of JSON, newline included.
+/// Formats one diagnostic as one line of JSON, including the newline.
 [[nodiscard]] std::string render_json(Diagnostic const& diagnostic,
                                       source::SourceSet const& sources);
 
-/// Everything in the sink as JSON lines; no summary.
+/// Formats all diagnostics as lines of JSON, without a summary.
 [[nodiscard]] std::string render_json(Diagnostics const& diagnostics,
                                       source::SourceSet const& sources);
 
-/// The text in double quotes, with JSON's escapes.
+/// Returns `text` as a JSON string literal. Bytes that are not valid UTF-8 become U+FFFD.
 [[nodiscard]] std::string json_string(std::string_view text);
 
 } // namespace janus::diagnostics

@@ -9,7 +9,7 @@ namespace janus::diagnostics {
 
 namespace {
 
-// Longer lines are cut: a diagnostic must stay readable, whatever the file looks like.
+// Longer lines are truncated, so that a diagnostic stays readable for any input.
 constexpr std::size_t max_line_bytes = 400;
 
 std::string place_text(source::Span span, source::SourceSet const& sources)
@@ -77,7 +77,7 @@ std::string render_text(Diagnostic const& diagnostic, source::SourceSet const& s
     }
     for (auto const& place : diagnostic.places) {
         if (place.span.file >= sources.size()) {
-            continue; // declared by the language, which has no file
+            continue; // built-in declarations have no source file
         }
         out += fmt::format("  --> {}: {}\n", place_text(place.span, sources), place.text);
     }

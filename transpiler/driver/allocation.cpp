@@ -1,6 +1,6 @@
-// Where janusc gets its memory. It makes millions of small nodes, uses one thread and ends soon, so
-// a block that is given back waits in a list for the next of its size. malloc would look for
-// neighbours to join it with, which takes more time than all else that happens to a small node.
+// The memory allocator of janusc. The compiler allocates millions of small nodes on one thread and
+// exits soon, so freed blocks simply go on a free list for their size. malloc would try to coalesce
+// them with their neighbours, which costs more than all other work on a small node.
 
 #include "platform/platform.hpp"
 
@@ -12,16 +12,17 @@
 
 namespace {
 
-// In front of every block: which list it belongs to. A block of list k holds 16 k + 8 bytes.
+// Every block is preceded by the number of its free list. A block of list k holds 16 k + 8 bytes.
 using ListNumber = std::size_t;
 constexpr std::size_t header_size = sizeof(ListNumber);
 // On macOS for ARM, `new` promises more than the alignment of std::max_align_t.
 constexpr std::size_t alignment = __STDCPP_DEFAULT_NEW_ALIGNMENT__;
 static_assert(alignment == 2 * header_size);
 constexpr ListNumber list_count = 64;
-constexpr ListNumber large = list_count; // from malloc, with `alignment` bytes in front
+constexpr ListNumber large = list_count; // marks a block that comes directly from malloc
 constexpr std::size_t slab_size = std::size_t{256} << 10;
-// With huge pages, a small program would pay for clearing memory that it never touches.
+// Huge pages are requested only above this heap size, because a small compilation would pay for
+// clearing memory that it never touches.
 constexpr std::size_t huge_page_threshold = std::size_t{4} << 20;
 
 struct FreeBlock {
@@ -30,9 +31,9 @@ struct FreeBlock {
 
 struct Lists {
     std::array<FreeBlock*, list_count> free{};
-    char* unused = nullptr; // the rest of the newest piece
+    char* unused = nullptr; // the start of the unused part of the newest slab
     char* slab_end = nullptr;
-    std::size_t fetched = 0; // bytes from malloc
+    std::size_t fetched = 0; // total bytes obtained from malloc
 };
 thread_local Lists lists;
 

@@ -11,8 +11,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Only an executable or an empty file may be replaced, so that a slip after `-o` loses no source
-/// and no store.
+/// Only an executable or an empty file may be replaced, so that a typo after `-o` cannot destroy a
+/// source file or a store.
 bool may_replace(fs::path const& file)
 {
     std::error_code error;
@@ -30,7 +30,7 @@ int build_command(CommandLine const& line)
     fs::path const output = line.executable.empty()
                                 ? fs::path{line.options.load.files.front()}.stem()
                                 : fs::path{line.executable};
-    // Some file systems mark every file as executable, so sources are also known by their names.
+    // Some file systems mark every file as executable, so the extension is checked as well.
     if (!output.has_filename() || output.extension() == ".jan" || !may_replace(output))
         return fail(fmt::format("'{}' is a source, a folder or another file that is not an "
                                 "executable; name the executable with -o FILE",

@@ -17,7 +17,7 @@ namespace {
 constexpr char const* exit_codes =
     "Exit codes: 0 success, 1 errors in the source, 2 invalid usage or a missing file.";
 
-/// The words as CLI11 stores them, before they mean anything.
+/// The raw values that CLI11 stores, before `apply` interprets them.
 struct OptionWords {
     std::string diagnostics = "text";
     std::string line_path = "given";
@@ -332,7 +332,7 @@ void add_dump(CLI::App& app, CommandLine& line, OptionWords& words)
     add_language_options(*command, line, words);
 }
 
-/// Takes what stands behind `--` out of the arguments of `run` and `test`: it is not ours to read.
+/// Removes and returns the arguments after `--` of `run` and `test`, which belong to the program.
 std::vector<std::string> split_program_arguments(std::vector<std::string>& arguments)
 {
     if (arguments.empty() || (arguments.front() != "run" && arguments.front() != "test"))
@@ -358,7 +358,7 @@ bool is_command(CLI::App const& app, std::string const& word)
     return !app.get_subcommands(is_it).empty();
 }
 
-/// The mistakes everybody makes once.
+/// Reports a missing or unknown command, including the common mistake `janusc FILE.jan`.
 std::optional<EarlyExit> missing_command(CLI::App const& app,
                                          std::vector<std::string> const& arguments)
 {
@@ -398,7 +398,7 @@ std::optional<std::string> apply(OptionWords const& words, CommandLine& line)
     options.separate_tables = options.load.emit_imports && line.mode == BuildMode::quick;
     options.analyze.separate_modules =
         line.command == Command::compile || line.command == Command::emit;
-    // `check` looks into the tests too.
+    // `check` also checks the `test` blocks.
     options.analyze.tests = runs_tests || line.command == Command::check;
     options.test_main = runs_tests;
     if (line.command != Command::dump || line.phase == "cpp")
@@ -447,7 +447,7 @@ std::variant<CommandLine, EarlyExit> parse_arguments(std::vector<std::string> ar
     line.program_arguments = split_program_arguments(arguments);
     std::string const command = arguments.front();
     try {
-        std::reverse(arguments.begin(), arguments.end()); // as CLI11 wants them
+        std::reverse(arguments.begin(), arguments.end()); // CLI11 expects the arguments in reverse
         app.parse(arguments);
     } catch (CLI::CallForVersion const& version) {
         return EarlyExit{0, std::string{version.what()} + "\n", ""};

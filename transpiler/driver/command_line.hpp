@@ -1,4 +1,4 @@
-//! Reads the command line. Pure: nothing is printed or read here.
+//! Parses the command line, without printing anything or reading any file.
 #pragma once
 
 #include "driver/building/toolchain.hpp"
@@ -43,24 +43,25 @@ struct CommandLine {
     std::string store;                          // run and test: --store
     std::string code;                           // explain
     std::string phase;                          // dump
-    std::vector<std::string> program_arguments; // run and test: behind `--`
+    std::vector<std::string> program_arguments; // run and test: the arguments after `--`
     std::vector<std::string> test_arguments;    // test: options that the program reads
     bool simulates = false;                     // test --sim
     BuildMode mode = BuildMode::quick;          // --release, --gdb, --static
     bool watches = false;                       // run and test: --watch
     std::optional<std::uintmax_t> cache_size;   // bytes
     std::string action;                         // cache, state and schema
-    std::vector<std::string> operands;          // behind it
+    std::vector<std::string> operands;          // the arguments after the action
 };
 
-/// janusc has said what there was to say and ends with this code.
+/// The result of a command line that runs no command, such as `--help` or a usage error. janusc
+/// prints the two strings and exits with the code.
 struct EarlyExit {
     int exit_code = 0;
     std::string output; // for standard output
     std::string error;  // for standard error
 };
 
-/// `arguments` without the program's own name.
+/// Parses `arguments`, which do not include the name of the program.
 [[nodiscard]] std::variant<CommandLine, EarlyExit> parse_command_line(
     std::vector<std::string> arguments);
 

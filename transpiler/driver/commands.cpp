@@ -80,7 +80,8 @@ int compile_command(CommandLine const& line)
     return 0;
 }
 
-/// Headers have no #line, so they stay as they are.
+/// Returns a generated source next to its Janus source. Headers are returned unchanged, because
+/// they have no #line directives.
 static std::string beside_source(Result const& result, GeneratedFile const& file)
 {
     for (source::SourceFile const& source : result.loaded.sources)
@@ -106,7 +107,7 @@ int dump_command(CommandLine const& line)
 {
     auto const result = compile(Disk{}, line.options);
     if (line.phase == "ast" && result->loaded.unreadable.empty()) {
-        // Trees are shown even of faulty files: that is when people want to see them.
+        // The tree is shown even for a file with errors, because that is when it is most useful.
         for (semantics::ModuleInput const& module : result->loaded.modules)
             if (module.to_emit)
                 std::cout << syntax::dump(*module.syntax);

@@ -1,6 +1,5 @@
-//! One compilation from files to C++ texts. Pure apart from the FileSystem it reads through: no
-//! global state, no output, the same answer for the same files. Any number of compilations may run
-//! at once.
+//! Compiles Janus files to C++ text. A compilation reads only through the given FileSystem, has no
+//! global state and prints nothing, so it is deterministic and several may run at once.
 #pragma once
 
 #include "driver/building/generated_file.hpp"
@@ -17,13 +16,14 @@ struct Result {
     Loaded loaded;
     std::unique_ptr<semantics::Program> program; // null if the files could not be loaded
     diagnostics::Diagnostics diagnostics;
-    std::vector<GeneratedFile> generated; // header, then source, of each module asked for
+    std::vector<GeneratedFile> generated; // header, then source, of each requested module
 
-    /// The files were there and the compiler has no objection.
+    /// Returns whether all files could be read and no error was reported.
     [[nodiscard]] bool ok() const { return loaded.unreadable.empty() && !diagnostics.has_errors(); }
 };
 
-/// Mistakes of the user are in the result. On the heap, because its parts refer to each other.
+/// Compiles the files, and records the user's errors in the result. The result is on the heap
+/// because its parts point to each other.
 [[nodiscard]] std::unique_ptr<Result> compile(source::FileSystem const& files,
                                               Options const& options);
 

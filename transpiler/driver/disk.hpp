@@ -1,11 +1,11 @@
-//! The real file system behind the interface the compiler reads through.
+//! The implementation of `source::FileSystem` for the real file system.
 #pragma once
 
 #include "source/file_system.hpp"
 
 namespace janus::driver {
 
-/// Reads regular files only: a pipe or a device could block for ever. Any thread.
+/// Reads only regular files, because a pipe or a device could block forever. It is thread-safe.
 class Disk final : public source::FileSystem {
 public:
     [[nodiscard]] std::optional<std::string> read(std::string_view path) const override;

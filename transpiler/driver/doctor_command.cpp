@@ -67,7 +67,7 @@ std::string header_problem(Toolchain const& toolchain)
 
 void check_compiler(Checkup& checkup, Toolchain const& toolchain)
 {
-    // As in cmake/JanusCompilers.cmake.
+    // These versions must match cmake/JanusCompilers.cmake.
     constexpr int oldest_gcc = 12;
     constexpr int oldest_clang = 16;
     std::string const hint =

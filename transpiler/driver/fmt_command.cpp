@@ -19,7 +19,7 @@ namespace {
 
 enum class Outcome { fine, changed, syntax_errors, unusable };
 
-/// `-`: standard input, which goes to standard output.
+/// The file name that means: read standard input and write to standard output.
 constexpr std::string_view standard_input = "-";
 
 std::optional<std::string> read_source(std::string const& path)
@@ -29,7 +29,7 @@ std::optional<std::string> read_source(std::string const& path)
     return std::string(std::istreambuf_iterator<char>(std::cin), {});
 }
 
-/// A faulty file is reported and left alone: nobody's half-written code is touched.
+/// Formats one file. A file with syntax errors is reported and left unchanged.
 Outcome format_file(std::string const& path, bool check_only)
 {
     auto const text = read_source(path);

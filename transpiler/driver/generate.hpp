@@ -1,6 +1,6 @@
-//! The checked program as C++ text, a header and a source for each module that is wanted: lowers
-//! each module, then prints it. A pure function of program and options. What cannot be lowered yet
-//! is reported as C0001; then the texts must not be used. Any thread.
+//! Turns a checked program into C++ text, by lowering and printing each requested module as a
+//! header and a source. An unsupported feature is reported as C0001, and the text must not be used
+//! in that case. The function is pure, so any thread may call it.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -16,13 +16,13 @@ namespace janus::driver {
 
 struct GenerateOptions {
     lowering::LowerOptions lowering;
-    bool line_directives = true;  // off: --no-line
+    bool line_directives = true;  // false with --no-line
     bool separate_tables = false; // see emit::Tables
     std::string tool_version;
-    /// How `#line` spells a source file; unset: its path as given.
+    /// Returns the path that `#line` uses for a source file. If unset, the path is used as given.
     std::function<std::string(source::SourceFile const&)> source_path;
-    /// How `#line` spells the generated source of a module ("chat/room"); unset: the path below the
-    /// output folder.
+    /// Returns the path that `#line` uses for the generated source of a module such as "chat/room".
+    /// If unset, the path relative to the output folder is used.
     std::function<std::string(std::string const& module_path)> generated_path;
 };
 
@@ -30,7 +30,7 @@ struct GeneratedModule {
     std::string module_path; // "chat/room"
     std::string header;
     std::string source;
-    std::string tables; // empty unless they stand apart
+    std::string tables; // empty unless `separate_tables` is set
 };
 
 std::vector<GeneratedModule> generate(semantics::Program const& program,

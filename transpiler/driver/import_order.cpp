@@ -28,7 +28,7 @@ public:
 private:
     enum class State : std::uint8_t { unseen, open, done };
 
-    // The depth is that of the imports, each of which is a file, so recursion is no danger.
+    // Recursion is safe here, because its depth is limited by the number of files.
     void visit(std::size_t index)
     {
         if (state_[index] != State::unseen)
@@ -77,7 +77,7 @@ private:
     std::vector<std::size_t> path_;
 };
 
-/// Equal for two paths exactly if their C++ namespaces are.
+/// Returns a key that is equal for two module paths exactly if their C++ namespaces are equal.
 std::string namespace_key(std::string_view path)
 {
     std::string key;

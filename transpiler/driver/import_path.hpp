@@ -1,4 +1,4 @@
-//! How imports, files and module paths name each other. Pure text work; any thread.
+//! Conversions between imports, file paths and module paths. They never access the file system.
 #pragma once
 
 #include "syntax/ast_module.hpp"
@@ -8,13 +8,15 @@
 
 namespace janus::driver {
 
-/// The path of an import, with slashes and without `.jan`: `chat/room`.
+/// Returns the path of an import with slashes and without `.jan`, such as `chat/room`.
 [[nodiscard]] std::string import_text(ast::Import const& import);
 
-/// Both without a slash at their end, both absolute or both relative to the same folder.
+/// Returns whether `path` is inside `folder`. Neither may end with a slash, and both must be
+/// absolute or both relative to the same folder.
 [[nodiscard]] bool is_below(std::string_view folder, std::string_view path);
 
-/// The module path of a file below a root, `chat/room`; of a file elsewhere its name alone.
+/// Returns the module path of `file` relative to `root`, such as `chat/room`. For a file outside of
+/// `root`, returns only the file name without `.jan`.
 [[nodiscard]] std::string path_below(std::string_view root, std::string_view file);
 
 } // namespace janus::driver

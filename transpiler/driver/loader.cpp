@@ -136,7 +136,8 @@ private:
         return found;
     }
 
-    /// -1 if there is no such file; then it may be a part of the standard library.
+    /// Returns the index of the module, and loads it if necessary. If there is no such file,
+    /// returns -1 and sets `library` to the matching part of the standard library, if any.
     int find_module(std::size_t importer, std::string const& wanted, std::string& library)
     {
         std::vector<std::string> looked_at;
@@ -202,8 +203,8 @@ private:
         std::string root;
     };
 
-    /// Where an import is looked for, in order: beside the importer, below its root, in the -I
-    /// folders.
+    /// Returns the search path for an import: the importer's folder, its module root and the -I
+    /// folders, in this order.
     [[nodiscard]] std::vector<Place> places(std::size_t importer) const
     {
         std::string const& root = roots_[importer];
@@ -246,7 +247,7 @@ private:
     Loaded& loaded_;
     diagnostics::Diagnostics& diagnostics_;
     std::map<std::string, int> by_file_; // by absolute path
-    std::vector<std::string> roots_;     // of each module
+    std::vector<std::string> roots_;     // the module root of each module
 };
 
 } // namespace

@@ -1,5 +1,5 @@
-//! Finds, reads and parses the files of one program: those named, their siblings, and whatever they
-//! import. Reads only through the FileSystem it is given. Used by one thread.
+//! Finds, reads and parses the files of one program: the files on the command line, the files given
+//! with `--with`, and everything that they import. It reads only through the given FileSystem.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -14,28 +14,28 @@
 namespace janus::driver {
 
 struct LoadOptions {
-    std::vector<std::string> files;           // as the user wrote them; C++ is wanted for these
+    std::vector<std::string> files;           // the files to translate, as the user wrote them
     std::vector<std::string> siblings;        // --with
     std::vector<std::string> include_folders; // -I
     std::string module_root;                  // empty: each file's own folder
-    std::string working_folder;               // to see that two spellings name one file
+    std::string working_folder;               // used to detect that two paths name the same file
     bool no_main = false;
-    bool emit_imports = false; // C++ is wanted for imported modules too
+    bool emit_imports = false; // also translate the imported modules
 };
 
-/// `modules` refers into `sources` and `syntax`, so a Loaded stays where it is.
+/// The parsed files. It must not be moved, because `modules` points into `sources` and `syntax`.
 struct Loaded {
     source::SourceSet sources;
     std::deque<ast::Module> syntax;
     std::vector<semantics::ModuleInput> modules; // same order as `sources`
     std::vector<std::string> read_files;
-    std::vector<std::string> absent_files; // looked for; a file there would change the program
-    std::vector<std::string> unreadable;   // what is wrong with files the user named
-    bool acyclic = true;                   // its imports
+    std::vector<std::string> absent_files; // searched for; creating one would change the program
+    std::vector<std::string> unreadable;   // error messages about files on the command line
+    bool acyclic = true;                   // false if the imports form a cycle
 };
 
-/// Problems in the sources go to `diagnostics`; named files that are not there to
-/// `Loaded::unreadable`.
+/// Fills `loaded`. Problems in the sources go to `diagnostics`, and problems with reading the files
+/// on the command line go to `Loaded::unreadable`.
 void load(source::FileSystem const& files, LoadOptions const& options, Loaded& loaded,
           diagnostics::Diagnostics& diagnostics);
 

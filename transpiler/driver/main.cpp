@@ -87,7 +87,7 @@ int main(int argc, char** argv)
     } catch (ProjectError const& error) {
         return fail(error.what());
     } catch (std::exception const& error) {
-        // Problems of the source are values; whatever gets here is a fault of ours.
+        // Errors in the source are reported as diagnostics, so an exception here is a janusc bug.
         std::cerr << "janusc: error[C0002]: internal error: " << error.what()
                   << "; please report it with the source that caused it" << std::endl;
         return 2;

@@ -43,7 +43,7 @@ std::string with_name(std::string_view pattern, std::string const& name)
     return text;
 }
 
-/// `kind` is a folder of templates/project.
+/// Returns the files of a new project. `kind` is a folder of templates/project.
 ProjectFiles project_files(fs::path const& kind, fs::path const& folder, std::string const& name)
 {
     ProjectFiles files;
@@ -79,7 +79,7 @@ std::optional<std::string> create_all(ProjectFiles const& files)
 int new_command(CommandLine const& line)
 {
     std::string const& folder = line.operands.front();
-    // The name is also found in `shop/` and in `.`.
+    // Normalising the path also yields a name for arguments such as `shop/` and `.`.
     std::string const name =
         (fs::current_path() / folder / "").lexically_normal().parent_path().filename();
     if (folder.empty() || !is_project_name(name))

@@ -1,4 +1,4 @@
-//! The options of one compilation. A plain value.
+//! The options of one compilation.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -8,11 +8,11 @@
 namespace janus::driver {
 
 enum class Goal {
-    check,    // find the problems of the program
-    generate, // and write C++
+    check,    // only report diagnostics
+    generate, // also generate C++
 };
 
-/// How #line spells the source.
+/// The form of the source paths in #line directives.
 enum class LinePaths { as_given, absolute, relative };
 
 struct Options {
@@ -20,8 +20,8 @@ struct Options {
     semantics::AnalyzeOptions analyze;
     diagnostics::Policy policy;
     Goal goal = Goal::check;
-    std::string out_folder;       // where the texts will lie; empty: nowhere yet
-    bool line_directives = true;  // --no-line
+    std::string out_folder;       // where the C++ will be written; empty if unknown
+    bool line_directives = true;  // false with --no-line
     bool test_main = false;       // the program runs its tests
     bool separate_tables = false; // see emit::Tables
     LinePaths line_paths = LinePaths::as_given;

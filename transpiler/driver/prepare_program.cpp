@@ -18,7 +18,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Everything that decides what gets built, except what is in the files.
+/// Returns a hash of everything that affects the executable, except the content of the files.
 std::string run_key(CommandLine const& line, Toolchain const& toolchain)
 {
     Options const& options = line.options;
@@ -47,7 +47,7 @@ std::string run_key(CommandLine const& line, Toolchain const& toolchain)
     return hash.text();
 }
 
-/// Why the program cannot do what it is built for; empty if it can.
+/// Returns an error message if the program has no `main` or no tests to run, or the empty string.
 std::string missing_entry_point(CommandLine const& line, semantics::Program const& program)
 {
     auto const any = [&](auto const& has) {
@@ -67,7 +67,7 @@ std::string missing_entry_point(CommandLine const& line, semantics::Program cons
                : fmt::format("nothing to test: there is no `test \"name\" do … end` in '{}'", file);
 }
 
-/// Where the headers of `use cpp` are looked for: beside the sources, then in the -I folders.
+/// Returns the search path for headers of `use cpp`: the sources' folders, then the -I folders.
 std::vector<std::string> header_folders(Result const& result, LoadOptions const& load)
 {
     bool foreign = false;
@@ -83,7 +83,7 @@ std::vector<std::string> header_folders(Result const& result, LoadOptions const&
     return folders;
 }
 
-/// As the compiler saw them, though they may have been saved again since.
+/// Returns the inputs with the content that the compiler read, which may differ from the disk now.
 Inputs inputs_of(Loaded const& loaded, LoadOptions const& load)
 {
     Inputs inputs;
@@ -97,7 +97,8 @@ Inputs inputs_of(Loaded const& loaded, LoadOptions const& load)
     return inputs;
 }
 
-// The note of a run: its inputs, the program's entry, and its warnings, which are printed again.
+// The cache entry of a run holds its inputs, the name of the executable's entry, and the warnings,
+// which are printed again.
 std::optional<PreparedProgram> find_cached_run(BuildCache const& cache, std::string const& name)
 {
     std::istringstream cached{cache.find_text(name).value_or("")};

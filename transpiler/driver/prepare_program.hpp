@@ -1,6 +1,6 @@
-//! From the files of `janusc run`, `test` or `build` to a program that can be started. For each
-//! command line the build cache remembers which files were read and which program came out, so an
-//! unchanged one starts without being translated again. Driver only.
+//! Turns the files of `janusc run`, `test` or `build` into an executable. For each command line,
+//! the build cache records the files that were read and the resulting executable, so an unchanged
+//! program starts without being translated again.
 #pragma once
 
 #include "driver/building/inputs.hpp"
@@ -11,11 +11,11 @@ namespace janus::driver {
 
 struct PreparedProgram {
     std::optional<Executable> executable;
-    int exit_code = 0; // if there is none
-    Inputs inputs;     // also then: what to watch for a change
+    int exit_code = 0; // used if there is no executable
+    Inputs inputs;     // the files to watch, even if the build failed
 };
 
-/// Prints warnings and errors on standard error.
+/// Builds the program or finds it in the cache. Prints warnings and errors on standard error.
 [[nodiscard]] PreparedProgram prepare_program(CommandLine const& line);
 
 } // namespace janus::driver

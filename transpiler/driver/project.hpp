@@ -11,7 +11,7 @@ namespace janus::driver {
 
 /// Paths are relative to the folder of janus.toml.
 struct Project {
-    std::string name;                 ///< Of the executable; may be empty.
+    std::string name;                 ///< The name of the executable; may be empty.
     std::string entry;                ///< The file with `main`.
     std::vector<std::string> imports; ///< Searched after the folders given with `-I`.
 };

@@ -1,5 +1,5 @@
 //! The files of templates/project, from which `janusc new` makes a project. The definitions are
-//! written at build time by cmake/EmbedTemplates.cmake. Any thread.
+//! written at build time by cmake/EmbedTemplates.cmake.
 #pragma once
 
 #include <span>

@@ -11,7 +11,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Grains live in memory unless the user says where; the program's own --store still outranks this.
+/// Stores grains in memory unless the user names a store. The program's own --store overrides this.
 void choose_store(CommandLine const& line)
 {
     if (!line.store.empty())
@@ -20,14 +20,14 @@ void choose_store(CommandLine const& line)
              line.command == Command::test && !(store && *store))
         ::setenv("JANUS_STORE", "memory", 1); // tests must not write to the store of janus.toml
     else
-        ::setenv("JANUS_DEFAULT_STORE", "memory", 0); // janus.toml outranks it
+        ::setenv("JANUS_DEFAULT_STORE", "memory", 0); // janus.toml overrides this default
 }
 
 int debug(fs::path const& program, std::vector<std::string> const& arguments)
 {
     std::string const file = fs::absolute(program).string();
-    // gdb runs what the library brings for it (runtime-lib/gdb) only from files that are trusted;
-    // and `step` is meant for the functions of the program.
+    // gdb loads the runtime's scripts (runtime-lib/gdb) only from trusted files. The `skip` command
+    // keeps `step` out of library functions.
     std::vector<std::string> words{"-q",
                                    "-iex",
                                    "add-auto-load-safe-path " + file,
@@ -53,7 +53,7 @@ int start(CommandLine const& line, Executable const& program)
     if (line.mode == BuildMode::debug)
         return debug(program.path(), arguments);
     static_cast<void>(exec_program(program.path(), arguments));
-    // Somebody may have cleared the cache at this very moment.
+    // Another process may have just cleared the cache. `path()` then returns the open descriptor.
     return fail(exec_program(program.path(), arguments));
 }
 

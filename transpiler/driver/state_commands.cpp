@@ -23,7 +23,8 @@ int exec_tool(CommandLine const& line, Words const& operands)
     return fail(fmt::format("{}; it comes with the Janus runtime", problem));
 }
 
-/// False, with the reason on standard error, if the files are no program or `out` fails.
+/// Writes the schemas of a program as JSON. If the files have errors or `out` fails, prints the
+/// reason and returns false.
 bool write_schemas(CommandLine const& line, Words const& files, std::ostream& out)
 {
     Options options = line.options;
@@ -63,12 +64,12 @@ int schema_command(CommandLine const& line)
     for (std::string& file : files) {
         if (!file.ends_with(".jan"))
             continue;
-        // A file that lasts as long as this process, whatever it becomes.
+        // An anonymous file survives the exec of janus-state and needs no cleanup.
         int const held = platform::open_anonymous_file();
         std::string const path = platform::path_of_descriptor(held);
         if (std::ofstream out{path}; !write_schemas(line, {file}, out))
             return 2;
-        ::lseek(held, 0, SEEK_SET); // on macOS, all who open that path share one position
+        ::lseek(held, 0, SEEK_SET); // on macOS, reopening the path shares this file position
         file = path;
     }
     return exec_tool(line, files);

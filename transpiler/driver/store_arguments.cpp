@@ -29,7 +29,7 @@ std::string store_problem(std::string const& value)
 std::string without_passwords(std::string message, std::vector<std::string> arguments)
 {
     constexpr std::string_view placeholder = "(hidden)";
-    // The longest first, because one argument may be part of another.
+    // Longer arguments are hidden first, because one argument may be part of another.
     std::ranges::sort(arguments, std::greater(),
                       [](std::string const& text) { return text.size(); });
     for (std::string const& argument : arguments) {

@@ -1,5 +1,5 @@
 #pragma once
-// Care for the arguments that name a store. The runtime reads them; janusc only passes them on.
+// Checks and redacts the arguments that name a store. janusc only passes them on to the runtime.
 
 #include <string>
 #include <vector>

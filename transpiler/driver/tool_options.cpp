@@ -16,7 +16,7 @@ CLI::App& add_tool(CLI::App& app, std::string const& name, std::string const& he
         ->required()
         ->check(CLI::IsMember(actions))
         ->type_name("");
-    // As an option of their own, words such as [1,2] would be taken apart.
+    // Operands are collected as extras, because CLI11 would split an option value such as [1,2].
     command.allow_extras();
     command.add_flag_callback(
         "--json", [&format] { format = "json"; }, "Print a line of JSON for each result");

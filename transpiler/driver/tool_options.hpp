@@ -7,7 +7,7 @@
 
 namespace janus::driver {
 
-/// `format` becomes "json" with `--json`.
+/// Adds these commands to `app`. Their option `--json` sets `format` to "json".
 void add_tools(CLI::App& app, CommandLine& line, std::string& format);
 
 } // namespace janus::driver

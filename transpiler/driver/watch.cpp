@@ -16,10 +16,10 @@ namespace janus::driver {
 
 namespace {
 
-// Reading a program's files ten times a second costs nothing to speak of, and unlike inotify it
-// works with every editor's way to save, and on folders shared with containers.
+// Polling ten times a second is cheap. Unlike inotify, it works however an editor saves files, and
+// on folders that are shared with containers.
 constexpr int poll_milliseconds = 100;
-// Twice the time that an actor may take to stop by default.
+// This is twice the default time that an actor may take to stop.
 constexpr int stop_milliseconds = 10'000;
 
 std::sig_atomic_t volatile stop_requested = 0;
@@ -68,7 +68,7 @@ public:
             fail(fmt::format("cannot start the program: {}", std::strerror(errno)));
     }
 
-    /// How it has ended, once.
+    /// Reaps the process if it has exited, and describes how it did. Otherwise returns nothing.
     std::optional<std::string> end()
     {
         int status = 0;
@@ -82,7 +82,7 @@ public:
 private:
     void stop()
     {
-        // A second signal would end it without its `on_stop`s.
+        // After Ctrl-C, a second signal would end the program without running its `on_stop` hooks.
         if (is_running() && !program_got_terminal_signal)
             ::kill(pid_, SIGTERM);
         for (int waited = 0; is_running() && !end(); waited += 5) {

@@ -1,5 +1,5 @@
-//! `--watch`: builds and starts a program again whenever one of its files has changed. The old one
-//! runs on until the new one is built, and has ended before that starts. Linux only, driver only.
+//! Implements `--watch`, which rebuilds and restarts a program whenever one of its files changes.
+//! The old process keeps running during the build, and exits before the new process starts.
 #pragma once
 
 #include "driver/prepare_program.hpp"
@@ -8,8 +8,9 @@
 
 namespace janus::driver {
 
-/// `start` is called in a child process and becomes the program, or gives an exit code. Comes back
-/// after SIGINT, SIGTERM or SIGHUP, when the program has ended too.
+/// Calls `prepare` after each change, and then `start` in a child process. `start` must exec the
+/// program or return an exit code. Returns after SIGINT, SIGTERM or SIGHUP, once the program has
+/// exited too.
 int watch(std::function<PreparedProgram()> const& prepare,
           std::function<int(Executable const&)> const& start);
 

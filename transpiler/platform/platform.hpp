@@ -14,8 +14,8 @@ namespace janus::platform {
 /// Returns the path of the running program without symbolic links, or an empty path.
 [[nodiscard]] std::filesystem::path own_executable();
 
-/// Returns a path to an open file, even a removed one, for this process and the programs that it
-/// becomes. The descriptor must stay open.
+/// Returns a path to an open file, even a removed one. The path works in this process, also after
+/// `exec`, as long as the descriptor stays open.
 [[nodiscard]] std::filesystem::path path_of_descriptor(int descriptor);
 
 /// Opens an empty file without a name, which stays open across `exec`. Returns -1 if that fails.

@@ -17,13 +17,13 @@ public:
     FileSystem& operator=(FileSystem const&) = delete;
     virtual ~FileSystem() = default;
 
-    /// The whole content, or nothing if the file is missing or cannot be read.
+    /// Returns the content of a file, or nothing if the file is missing or cannot be read.
     [[nodiscard]] virtual std::optional<std::string> read(std::string_view path) const = 0;
     [[nodiscard]] virtual bool exists(std::string_view path) const = 0;
     [[nodiscard]] virtual bool is_directory(std::string_view path) const = 0;
 };
 
-/// A file system made of strings, for tests. Folders exist if a file lies below them.
+/// An in-memory file system for tests. A folder exists if it contains a file.
 class MemoryFileSystem final : public FileSystem {
 public:
     void add(std::string path, std::string content);

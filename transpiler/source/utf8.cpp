@@ -17,7 +17,7 @@ bool continues(std::string_view text, std::size_t at, unsigned low = 0x80, unsig
     return at < text.size() && low <= byte && byte <= high;
 }
 
-// The size of the valid sequence at `at`, or 0.
+// Returns the size of the valid multi-byte sequence at `at`, or 0 if there is none.
 std::size_t valid_sequence(std::string_view text, std::size_t at) noexcept
 {
     unsigned const lead = byte_at(text, at);
@@ -45,7 +45,7 @@ std::optional<std::size_t> find_invalid_utf8(std::string_view text) noexcept
 {
     std::size_t at = 0;
     while (at < text.size()) {
-        // Source is nearly all ASCII: look at eight bytes at once.
+        // Source code is nearly all ASCII, so eight bytes are checked at once.
         std::uint64_t chunk = 0;
         while (at + sizeof chunk <= text.size()) {
             std::memcpy(&chunk, text.data() + at, sizeof chunk);

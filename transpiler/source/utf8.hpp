@@ -8,19 +8,19 @@
 
 namespace janus::source {
 
-/// UTF-8 as the lexer, the literals and the diagnostics need it. Pure; may be called from any
-/// thread.
+/// UTF-8 helpers for the lexer and the diagnostics. They are pure, so any thread may call them.
 
-/// The offset of the first byte that does not belong to valid UTF-8, if there is one.
+/// Returns the offset of the first byte that does not belong to valid UTF-8, if there is one.
 [[nodiscard]] std::optional<std::size_t> find_invalid_utf8(std::string_view text) noexcept;
 
 /// Returns `text` with U+FFFD in place of each byte that does not belong to valid UTF-8.
 [[nodiscard]] std::string as_utf8(std::string_view text);
 
-/// The length in bytes of the code point that starts with `lead`; 1 for anything odd.
+/// Returns the length in bytes of the sequence that starts with `lead`. ASCII and continuation
+/// bytes yield 1.
 [[nodiscard]] std::size_t code_point_size(char lead) noexcept;
 
-/// The first code point of valid, non-empty UTF-8.
+/// Returns the first code point of `text`, which must be valid UTF-8 and not empty.
 [[nodiscard]] std::uint32_t first_code_point(std::string_view text) noexcept;
 
 void append_utf8(std::string& out, std::uint32_t code_point);

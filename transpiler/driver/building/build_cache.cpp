@@ -22,7 +22,7 @@ namespace {
 namespace fs = std::filesystem;
 using Clock = fs::file_time_type::clock;
 
-/// A work folder this old belongs to nobody any more.
+/// A work folder of this age is assumed to be left over from a crashed build.
 constexpr auto abandoned_age = std::chrono::hours(2);
 
 struct Entry {
@@ -46,7 +46,8 @@ std::uintmax_t size_of(fs::path const& path)
     return total;
 }
 
-/// The folder is the user's choice, and may hold files of theirs.
+/// Returns whether janusc created this name. The user chooses the cache folder, so it may contain
+/// other files, which must not be deleted.
 bool is_ours(std::string const& name)
 {
     std::size_t const dash = name.find('-');
@@ -70,7 +71,7 @@ std::vector<Entry> entries_of(fs::path const& folder)
     return entries;
 }
 
-/// Of all files in the folder but the checksum's own.
+/// Returns a checksum of all files in the folder, except the file that holds the checksum.
 std::string checksum_of(fs::path const& folder)
 {
     std::size_t sum = 0;
@@ -188,14 +189,14 @@ void BuildCache::store_text(std::string const& name, std::string const& text) co
         TemporaryFolder const work = work_folder();
         if (!replace_file(work.path() / "entry" / "note", text))
             store(name, work.path() / "entry");
-    } catch (fs::filesystem_error const&) { // the next run does without
+    } catch (fs::filesystem_error const&) { // the next run recomputes the value
     }
 }
 
 fs::path BuildCache::lock_file(std::string const& name) const
 {
-    // A few hundred locks that stay are better than one more file for each entry.
-    // Each kind of entry has its own: whoever builds a program may also have to build the header.
+    // Entries share a few hundred permanent lock files, so that lock files need no cleanup. Each
+    // kind of entry has its own set, because building a program may also build the header.
     std::string const kind = name.substr(0, name.find('-') + 1);
     return folder_ / "lock" / (kind + std::to_string(std::hash<std::string>{}(name) % 251));
 }
@@ -217,7 +218,7 @@ void BuildCache::trim() const
     std::sort(entries.begin(), entries.end(),
               [](Entry const& left, Entry const& right) { return left.used < right.used; });
     for (Entry const& entry : entries) {
-        // Down to four fifths, so that not every later build has to look again.
+        // Trim to four fifths of the limit, so that the next builds need not evict again.
         if (total <= limit_ / 5 * 4)
             return;
         fs::remove_all(entry.path, error);

@@ -1,8 +1,10 @@
-//! The folder in which `janusc run` keeps what it has built. Entries are folders named by the hash
-//! of what they were made from, so they need no invalidation; each has a checksum, so a damaged one
-//! counts as missing. What was not used for longest goes when the cache grows too large. Safe with
-//! any number of janusc processes at once: entries appear by rename, and a lock lets one process
-//! build while others that want the same wait. An entry may vanish at any time.
+//! The folder in which `janusc run` caches what it has built. Each entry is a folder named by the
+//! hash of its inputs, so entries never need invalidation. An entry with a wrong checksum counts as
+//! missing. The least recently used entries are evicted when the cache grows too large.
+//!
+//! Any number of janusc processes may share the cache, because entries appear by an atomic rename.
+//! A lock lets one process build an entry while others wait for it. An entry may vanish at any
+//! time.
 #pragma once
 
 #include "driver/building/temporary_folder.hpp"
@@ -15,7 +17,8 @@
 
 namespace janus::driver {
 
-/// Held while something is built. Released when destroyed, or when the process dies.
+/// A file lock that is held while an entry is built. It is released by the destructor, or when the
+/// process dies.
 class CacheLock {
 public:
     explicit CacheLock(std::filesystem::path const& file);
@@ -29,9 +32,9 @@ private:
 
 class BuildCache {
 public:
-    /// $JANUS_CACHE_DIR, else $XDG_CACHE_HOME/janus, else ~/.cache/janus.
+    /// Returns $JANUS_CACHE_DIR, else $XDG_CACHE_HOME/janus, else ~/.cache/janus.
     [[nodiscard]] static std::filesystem::path default_folder();
-    /// In bytes: 1 GiB, or JANUS_CACHE_MB.
+    /// Returns the size limit in bytes, which is 1 GiB unless JANUS_CACHE_MB is set.
     [[nodiscard]] static std::uintmax_t default_limit();
 
     BuildCache(std::filesystem::path const& folder, std::uintmax_t limit)
@@ -40,21 +43,23 @@ public:
 
     [[nodiscard]] std::filesystem::path const& folder() const { return folder_; }
     [[nodiscard]] std::uintmax_t limit() const { return limit_; }
-    /// Makes its folders; gives the reason if nothing can be written there.
+    /// Creates the folders of the cache. Returns the reason if they cannot be written.
     [[nodiscard]] std::optional<std::string> prepare() const;
 
-    /// The entry if it is there and whole; marks it as used just now. Names are KIND-HASH.
+    /// Returns the folder of an entry if it exists and is intact, and marks the entry as recently
+    /// used. Names have the form KIND-HASH.
     [[nodiscard]] std::optional<std::filesystem::path> find(std::string const& name) const;
-    /// Moves a finished folder in, and says where it is now: where it was, if it could not be kept
-    /// or somebody else was faster.
+    /// Moves the folder `finished` into the cache and returns its new path. Returns `finished`
+    /// itself if the move fails, for example because another process stored the entry first.
     std::filesystem::path store(std::string const& name,
                                 std::filesystem::path const& finished) const;
     void remove(std::string const& name) const;
-    /// Entries of one text, which a later one replaces. Failing to keep one is no error.
+    /// Read and write an entry that consists of one string. Writing replaces the previous string,
+    /// and a failure to write is ignored.
     [[nodiscard]] std::optional<std::string> find_text(std::string const& name) const;
     void store_text(std::string const& name, std::string const& text) const;
 
-    /// For building, on the same file system. Throws as TemporaryFolder does.
+    /// Creates a temporary folder on the cache's file system. Throws as TemporaryFolder does.
     [[nodiscard]] TemporaryFolder work_folder() const { return TemporaryFolder{folder_ / "work"}; }
     [[nodiscard]] std::filesystem::path lock_file(std::string const& name) const;
     /// Removes the least recently used entries beyond the limit, and work folders left by a crash.

@@ -71,7 +71,7 @@ std::optional<CompilerVersion> query_compiler_cached(std::string const& command,
                                                      BuildCache const& cache)
 {
     std::vector<fs::path> const files = find_programs(command);
-    // What a script runs can change while the script does not.
+    // A script is never cached, because the compiler that it runs can change without the script.
     if (files.empty() || is_script(files.front()))
         return query_compiler(command);
     ContentHash hash;

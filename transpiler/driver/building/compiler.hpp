@@ -1,5 +1,5 @@
-//! Finds out which C++ compiler a command is, by asking it. Its name says nothing, because it may
-//! be a link to ccache or a wrapper script. Driver only.
+//! Identifies a C++ compiler by running it. The name of the command is not reliable, because it may
+//! be a link to ccache or a wrapper script. Only the driver uses this file.
 #pragma once
 
 #include "driver/building/build_cache.hpp"
@@ -16,7 +16,7 @@ struct CompilerVersion {
     int major = 0;
     int minor = 0;
 
-    /// Returns a text such as "clang 19.1".
+    /// Returns a string such as "clang 19.1".
     [[nodiscard]] std::string text() const;
 };
 
@@ -27,8 +27,8 @@ struct CompilerVersion {
 /// Runs the preprocessor of `command`. Returns nothing if that fails or is neither g++ nor clang.
 [[nodiscard]] std::optional<CompilerVersion> query_compiler(std::string const& command);
 
-/// Returns what `query_compiler` does, but remembers the reply in `cache` until the compiler's file
-/// changes, because asking takes longer than starting a cached program.
+/// Returns what `query_compiler` does, but keeps the result in `cache` until the compiler's file
+/// changes, because running the compiler takes longer than starting a cached program.
 [[nodiscard]] std::optional<CompilerVersion> query_compiler_cached(std::string const& command,
                                                                    BuildCache const& cache);
 

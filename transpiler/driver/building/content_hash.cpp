@@ -9,7 +9,7 @@
 
 namespace janus::driver {
 
-// FNV-1a over 128 bits: a few lines, and far fewer collisions than any cache has entries.
+// This is 128-bit FNV-1a. It takes a few lines, and collisions are negligible for a build cache.
 void ContentHash::mix(std::string_view bytes)
 {
     constexpr Wide prime = (Wide{1} << 88) | 0x13b;

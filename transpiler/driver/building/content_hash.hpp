@@ -1,6 +1,5 @@
-//! A 128-bit hash of content, for naming cache entries. Equal content gives equal names on every
-//! machine; it is no protection against somebody who wants two contents to collide. A plain value;
-//! any thread.
+//! A 128-bit hash of content, used to name cache entries. Equal content has the same hash on every
+//! machine. The hash is not cryptographic, so it does not resist deliberate collisions.
 #pragma once
 
 #include <cstdint>
@@ -12,14 +11,14 @@ namespace janus::driver {
 
 class ContentHash {
 public:
-    /// Each piece counts with its length, so ("ab", "c") and ("a", "bc") differ.
+    /// Adds a string together with its length, so that ("ab", "c") and ("a", "bc") differ.
     ContentHash& add(std::string_view piece);
     ContentHash& add(std::uint64_t number);
     /// Adds the path, size and modification time of a file, which stand for its content where
     /// reading it would take too long. Follows links. A missing file adds only its path.
     ContentHash& add_status(std::filesystem::path const& file);
 
-    /// 32 lower-case hexadecimal digits.
+    /// Returns the hash as 32 lower-case hexadecimal digits.
     [[nodiscard]] std::string text() const;
 
 private:

@@ -1,4 +1,4 @@
-//! The dependency file that tells make and ninja which sources an output was made from. Pure text.
+//! Formats and parses the dependency files that tell make and ninja the sources of an output.
 #pragma once
 
 #include <span>
@@ -8,13 +8,13 @@
 
 namespace janus::driver {
 
-/// One rule, `target: source source …`, a source a line. The target is spelled exactly as given;
-/// the caller makes the sources absolute. Space, `$` and `#` are escaped as both make and ninja
-/// understand them.
+/// Returns the rule `target: source source …`, with one source per line. Paths are used as given,
+/// so the caller must make the sources absolute. Space, `$` and `#` are escaped in the way that
+/// both make and ninja understand.
 [[nodiscard]] std::string depfile_text(std::string_view target,
                                        std::span<std::string const> sources);
 
-/// The files of such a rule, as a compiler writes it with `-MMD`, without its target.
+/// Returns the prerequisites of a rule that a compiler has written with `-MMD`.
 [[nodiscard]] std::vector<std::string> prerequisites(std::string_view rule);
 
 } // namespace janus::driver

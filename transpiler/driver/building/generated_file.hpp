@@ -1,4 +1,4 @@
-//! The generated C++ of a program, and which of its files a source depends on. Pure.
+//! The generated C++ files of a program, and the includes between them.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@ struct GeneratedFile {
     std::string text;
 };
 
-/// `source` and those of `files` that it includes, directly or not.
+/// Returns `source` and the elements of `files` that it includes, directly or indirectly.
 [[nodiscard]] std::vector<GeneratedFile const*> included_files(
     GeneratedFile const& source, std::vector<GeneratedFile> const& files);
 

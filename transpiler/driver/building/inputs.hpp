@@ -1,5 +1,5 @@
-//! The files that something was built from, each with a hash of what it held then, and those that
-//! were looked for in vain. A plain value that reads files when asked.
+//! The input files of a build, each with the hash of its content at that time. Files that were
+//! searched for and not found are recorded too, because creating one would change the result.
 #pragma once
 
 #include <filesystem>
@@ -13,15 +13,15 @@ namespace janus::driver {
 
 class Inputs {
 public:
-    /// No content: the file was not there. The first word on a file counts.
+    /// Records a file, which was absent if `content` is nullopt. Adding a file again has no effect.
     void add(std::filesystem::path const& file, std::optional<std::string_view> content);
     void add(Inputs const& others);
 
-    /// Reads them all again.
+    /// Reads all files again, and returns whether each still has the recorded hash.
     [[nodiscard]] bool are_unchanged() const;
 
     [[nodiscard]] std::string text() const;
-    /// Reads such a text, and nothing behind it.
+    /// Parses the output of `text()`, and leaves the rest of the stream unread.
     [[nodiscard]] static Inputs read(std::istream& text);
 
 private:

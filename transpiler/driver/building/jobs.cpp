@@ -15,14 +15,14 @@ namespace janus::driver {
 
 namespace {
 
-/// One line on a terminal, which is gone in the end; nothing anywhere else.
+/// A status line that the destructor erases. It is shown only if standard error is a terminal.
 class Progress {
 public:
     ~Progress() { write(""); }
 
     void show(std::string const& title, std::size_t others) const
     {
-        // A line that wraps could not be erased.
+        // The title is truncated, because a line that wraps could not be erased.
         write(fmt::format("janusc: {}{}", title.substr(0, 56),
                           others == 0 ? "" : fmt::format(", {} more", others)));
     }

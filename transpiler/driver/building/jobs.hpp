@@ -1,4 +1,4 @@
-//! Runs compilers side by side, and says on a terminal how far they are. Linux only, driver only.
+//! Runs compiler processes in parallel, and shows their progress on a terminal.
 #pragma once
 
 #include <filesystem>
@@ -12,7 +12,7 @@ using Words = std::vector<std::string>;
 
 [[nodiscard]] Words joined(Words first, Words const& second);
 
-/// Ctrl-C has ended a job. Only `--watch` lives to see it.
+/// Thrown when Ctrl-C has ended a job. Without `--watch`, the signal ends janusc itself first.
 struct Interrupted {};
 
 struct Job {
@@ -21,8 +21,8 @@ struct Job {
     bool succeeded = false;
 };
 
-/// Runs them in `folder`, one for each processor. Gives what those said that failed; empty if none
-/// did. Throws Interrupted.
+/// Runs the jobs in `folder`, at most one per CPU at a time. Returns the output of the jobs that
+/// failed, or the empty string if all succeeded. Throws Interrupted.
 [[nodiscard]] std::string run_jobs(std::span<Job> jobs, std::filesystem::path const& folder);
 
 } // namespace janus::driver

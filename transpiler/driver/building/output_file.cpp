@@ -25,7 +25,7 @@ public:
     }
     [[nodiscard]] int fd() const { return fd_; }
 
-    /// Closing can report a write that failed late, so it is a step of its own.
+    /// Closes the file and returns whether that succeeded, because a failed write may surface here.
     bool close() { return ::close(std::exchange(fd_, -1)) == 0; }
 
 private:
@@ -83,7 +83,7 @@ std::optional<std::string> replace_file(std::filesystem::path const& path, std::
         std::filesystem::create_directories(path.parent_path(), error);
     if (error)
         return cannot_write(path, error.value());
-    // The process id keeps two builds that share a folder out of each other's half-written file.
+    // The name includes the process id, so that concurrent builds use different temporary files.
     std::string const draft = path.string() + "." + std::to_string(::getpid()) + ".tmp";
     Descriptor file{::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC,
                            static_cast<mode_t>(permissions))};

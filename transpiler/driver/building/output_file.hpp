@@ -1,6 +1,6 @@
-//! Writing results to disk so that nobody ever sees half a file, and so that a build tool sees a
-//! new time stamp only where something changed. Errors come back as text; safe from several
-//! processes at once.
+//! Writes files so that readers never see partial content, and so that a build tool sees a new
+//! timestamp only if the content changed. Errors are returned as strings. Several processes may
+//! write at once.
 #pragma once
 
 #include <filesystem>
@@ -10,16 +10,16 @@
 
 namespace janus::driver {
 
-/// The whole content, or nothing if it cannot be read.
+/// Returns the content of a file, or nothing if the file cannot be read.
 [[nodiscard]] std::optional<std::string> read_whole(std::filesystem::path const& path);
 
-/// Writes `content` beside `path` and renames it over `path`; makes missing folders. Gives the
-/// reason why it could not, with the path in it, or nothing. The umask limits `permissions`.
+/// Writes `content` to a temporary file and renames that to `path`, creating missing folders.
+/// Returns the reason for a failure, with the path in it. The umask limits `permissions`.
 [[nodiscard]] std::optional<std::string> replace_file(
     std::filesystem::path const& path, std::string_view content,
     std::filesystem::perms permissions = std::filesystem::perms{0666});
 
-/// The same, but leaves a file alone that has this content already.
+/// Calls `replace_file`, unless the file already has this content.
 [[nodiscard]] std::optional<std::string> write_if_different(std::filesystem::path const& path,
                                                             std::string_view content);
 

@@ -8,7 +8,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Gives what went wrong, or nothing. The folder may be moved afterwards.
+/// Precompiles the headers into `folder`, which may be moved afterwards. Returns the error output.
 std::string precompile(Toolchain const& toolchain, fs::path const& folder)
 {
     if (toolchain.include_folders.empty())
@@ -55,13 +55,13 @@ Words shared_link_flags(Toolchain const& toolchain)
     return joined(flags, platform::flags_to_load_from(toolchain.format, toolchain.precompiled()));
 }
 
-/// All of the runtime as one shared library, which leaves next to nothing to link for a program.
-/// Only an installation has it: a program must not need what may vanish from the cache.
+/// Links the whole runtime into one shared library, which makes linking a program very fast. Only
+/// an installation has this library, because a program must not depend on an evictable cache entry.
 std::string prelink(Toolchain const& toolchain, fs::path const& folder)
 {
     if (toolchain.libraries.empty())
         return "the toolchain names no library\n";
-    // The archive first: of a function that both have, its copy is the optimised one.
+    // The archive comes first, so that its optimised copy of a duplicated function is used.
     Job job{"linking the runtime, once",
             joined({toolchain.linker},
                    platform::flags_to_share(toolchain.format, toolchain.libraries.front(),

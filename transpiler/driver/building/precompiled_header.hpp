@@ -1,6 +1,6 @@
-//! The runtime's headers, compiled once for all quick builds. An installation brings them along;
-//! for another compiler or other flags they are made in the build cache. With clang they also hold
-//! the code of the templates that most programs use, as an object file. Driver only.
+//! The runtime's headers, precompiled once for all quick builds. An installation includes them. For
+//! another compiler or other flags, they are built in the build cache. With clang, an object file
+//! also provides the code of the templates that most programs use.
 #pragma once
 
 #include "driver/building/build_cache.hpp"
@@ -9,22 +9,23 @@
 
 namespace janus::driver {
 
-/// If there is none, programs build all the same, only slower.
+/// The flags for building with a precompiled header. Without one, builds are only slower.
 struct PrecompiledHeader {
-    Words compile_flags; // empty then
-    Words link_flags;    // the runtime, with the code that objects compiled with these flags lack
+    Words compile_flags; // empty if there is no precompiled header
+    Words link_flags; // link the runtime, and the code that `compile_flags` leaves out of objects
 };
 
-/// Makes one in `work` if there is none yet.
+/// Returns the flags for the precompiled header, which is built in `work` if none exists yet.
 [[nodiscard]] PrecompiledHeader find_precompiled_header(Toolchain const& toolchain,
                                                         BuildCache const& cache,
                                                         std::filesystem::path const& work);
 
-/// It did not work, as happens when the system's headers are updated: the next build makes another.
+/// Marks the header as unusable, so that the next build makes a new one. A header stops working
+/// when the system's headers are updated, for example.
 void discard_precompiled_header(Toolchain const& toolchain, BuildCache const& cache);
 
-/// Makes the installation's own. Gives what went wrong, or nothing. Throws
-/// std::filesystem::filesystem_error if the installation cannot be written.
+/// Builds the precompiled header of the installation. Returns the error output, or the empty
+/// string. Throws std::filesystem::filesystem_error if the installation cannot be written.
 [[nodiscard]] std::string install_precompiled_header(Toolchain const& toolchain);
 
 } // namespace janus::driver

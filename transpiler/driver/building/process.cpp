@@ -103,7 +103,7 @@ std::filesystem::path Executable::path() const
     if (::access(path_.c_str(), F_OK) == 0)
         return path_;
     int const descriptor = ::fileno(file_.get());
-    ::fcntl(descriptor, F_SETFD, 0); // gdb opens it when we have become gdb
+    ::fcntl(descriptor, F_SETFD, 0); // the descriptor must survive the exec of gdb
     return platform::path_of_descriptor(descriptor);
 }
 

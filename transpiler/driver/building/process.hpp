@@ -1,4 +1,4 @@
-//! Starting other programs: the C++ compiler, and in the end the user's own. For the driver only.
+//! Starts other programs, such as the C++ compiler and the user's program.
 #pragma once
 
 #include <cstdio>
@@ -11,23 +11,23 @@
 
 namespace janus::driver {
 
-/// A running child whose standard output and error are collected; it reads nothing. Waited for when
-/// destroyed.
+/// A child process whose standard output and standard error are collected. Its standard input is
+/// empty. The destructor waits for the process to exit.
 class ChildProcess {
 public:
-    /// `folder` is where it runs. A program that cannot be started fails like one that exits with
-    /// 127. Throws std::system_error if there are no file descriptors left.
+    /// Starts `command` in `folder`. A program that cannot be started counts as exiting with 127.
+    /// Throws std::system_error if there are no file descriptors left.
     ChildProcess(std::vector<std::string> const& command, std::filesystem::path const& folder);
     ChildProcess(ChildProcess const&) = delete;
     ChildProcess& operator=(ChildProcess const&) = delete;
     ~ChildProcess();
 
-    /// Readable when `read_output` would not block.
+    /// Returns a descriptor that is readable when `read_output` would not block.
     [[nodiscard]] int output_descriptor() const { return pipe_; }
-    /// Takes a piece of it; false at its end.
+    /// Appends the next chunk to `output()`. Returns false at the end of the output.
     bool read_output();
     [[nodiscard]] std::string const& output() const { return output_; }
-    /// The exit code; 128 + the signal for one that was killed.
+    /// Waits for the process. Returns its exit code, or 128 plus the signal that killed it.
     int wait();
     /// Reads all of the output, and then returns what `wait` does.
     int finish();
@@ -44,7 +44,8 @@ class Executable {
 public:
     [[nodiscard]] static std::optional<Executable> open(std::filesystem::path const& path);
 
-    /// Its own while that exists, else one that this process and those it becomes can use.
+    /// Returns the original path while it exists. Otherwise returns a path to the open descriptor,
+    /// which is valid in this process, also after `exec`.
     [[nodiscard]] std::filesystem::path path() const;
 
 private:
@@ -52,8 +53,8 @@ private:
     std::shared_ptr<std::FILE> file_;
 };
 
-/// Becomes that program: same process, so its exit code, signals and streams are its own. Comes
-/// back, with the reason, only if that fails.
+/// Replaces this process with `program`, which inherits its id, signals and streams. Returns only
+/// if that fails, and then returns the reason.
 [[nodiscard]] std::string exec_program(std::filesystem::path const& program,
                                        std::vector<std::string> const& arguments);
 

@@ -16,7 +16,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// The X of "fatal error: X: No such file or directory"; both compilers say it so or as 'X'.
+/// Returns X from g++'s "fatal error: X: No such file or directory" or from clang's "fatal error:
+/// 'X' file not found". Returns the empty string for other output.
 std::string missing_header(std::string const& tool_output)
 {
     constexpr std::string_view sign = "fatal error: ";
@@ -46,10 +47,10 @@ std::string failure_message(std::string const& tool, std::string const& what,
                        tool, what, tool_output);
 }
 
-/// One attempt. Throws std::filesystem::filesystem_error where its folders fail it.
+/// One attempt to build. Throws std::filesystem::filesystem_error if its folders are unusable.
 class Build {
 public:
-    /// Without `use_fast_path`: no precompiled header, and the compiler's own linker.
+    /// If `use_fast_path` is false, neither a precompiled header nor a fast linker is used.
     Build(Toolchain const& toolchain, BuildCache const& cache,
           std::vector<GeneratedFile> const& files, Words const& include_folders, bool use_fast_path)
         : toolchain_(toolchain), cache_(cache), files_(files), use_fast_path_(use_fast_path),
@@ -57,7 +58,8 @@ public:
     {
         for (std::string const& folder : include_folders)
             foreign_flags_.push_back("-I" + fs::absolute(folder).lexically_normal().string());
-        // As -I: the compiler would take them for the system's, and not tell what it read there.
+        // These folders are passed with -I, because the compiler would otherwise treat them as
+        // system folders and omit their headers from the dependency file.
         char const* const variable = std::getenv("CPLUS_INCLUDE_PATH");
         std::istringstream more{variable && has_foreign_headers() ? variable : ""};
         for (std::string folder; std::getline(more, folder, ':');)
@@ -82,9 +84,9 @@ public:
 private:
     struct Module {
         GeneratedFile const* source;
-        std::string key; // of all that the object depends on, but for the headers of `use cpp`
+        std::string key; // hash of all inputs except the headers of `use cpp`
         Inputs headers{};
-        fs::path folder{}; // of its object
+        fs::path folder{}; // contains the object file
 
         [[nodiscard]] std::string entry() const
         {
@@ -94,7 +96,8 @@ private:
 
     [[nodiscard]] bool has_foreign_headers() const { return !foreign_flags_.empty(); }
     [[nodiscard]] fs::path sources() const { return work_.path() / "generated"; }
-    /// The generated code names its sources as the user did; only gdb must know from where.
+    /// Returns the source folder for debug information. Only a debug build records the real folder,
+    /// because gdb needs it to resolve the relative paths in the generated code.
     [[nodiscard]] std::string source_folder() const
     {
         return toolchain_.mode == BuildMode::debug ? fs::current_path().string() : ".";
@@ -117,8 +120,8 @@ private:
         return hash.text();
     }
 
-    // Which headers a module has is known only when it has been compiled. So a note lists them with
-    // their content, and the object is named by both.
+    // The headers of a module are known only after compiling it. A separate cache entry therefore
+    // lists them with their hashes, and the name of the object depends on that list and on the key.
     bool find_cached_object(Module& module) const
     {
         if (has_foreign_headers()) {
@@ -137,9 +140,9 @@ private:
         for (fs::path const header :
              prerequisites(read_whole(module.folder / "rule").value_or(""))) {
             if (header.is_relative() || header.extension() == ".pch")
-                continue; // ours
+                continue; // a generated or precompiled header
             module.headers.add(header, read_whole(header));
-            // Saved while the compiler ran: nobody knows which version it has read.
+            // If the header was saved while the compiler ran, it is unknown which version was read.
             std::error_code error;
             auto const saved = fs::last_write_time(header, error);
             if (saved > fs::last_write_time(sources()) &&
@@ -241,7 +244,7 @@ private:
     BuiltProgram built_;
 };
 
-/// In the cache or, if that is null, in one of its own that is gone afterwards.
+/// Builds in `cache`, or in a temporary cache if `cache` is null.
 BuiltProgram attempt(Toolchain const& toolchain, BuildCache const* cache,
                      std::vector<GeneratedFile> const& files, Words const& include_folders,
                      bool use_fast_path)
@@ -272,8 +275,8 @@ std::optional<Executable> cached_program(BuildCache const& cache, std::string co
     return folder ? Executable::open(*folder / "program") : std::nullopt;
 }
 
-// Compilers have too many ways to say that a file was missing or a disk full. So whatever fails is
-// tried once more in the plainest way, and only what fails then is the program's fault.
+// Compilers report missing files and full disks in too many ways to recognise. A failed build is
+// therefore retried without the cache and the fast path, and only a second failure is reported.
 BuiltProgram build_program(Toolchain const& toolchain, BuildCache const& cache,
                            std::vector<GeneratedFile> const& files, Words const& include_folders)
 {

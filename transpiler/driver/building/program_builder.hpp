@@ -1,6 +1,5 @@
-//! From generated C++ to a program that can be run: compiles the modules that are not in the build
-//! cache, side by side, and links them with the runtime. Driver only; several processes may build
-//! at once.
+//! Turns generated C++ into an executable. It compiles the modules that are not in the build cache
+//! in parallel, and links them with the runtime. Several processes may build at once.
 #pragma once
 
 #include "driver/building/build_cache.hpp"
@@ -16,19 +15,19 @@
 namespace janus::driver {
 
 struct BuiltProgram {
-    std::optional<Executable> executable; // none if it could not be built
-    std::string entry;                    // its name in the cache; empty if it is not to be reused
-    Inputs headers;                       // of `use cpp`, as far as they are known
-    std::string messages;                 // for standard error, whole lines
+    std::optional<Executable> executable; // empty if the build failed
+    std::string entry;    // the name of the cache entry; empty if it must not be reused
+    Inputs headers;       // the known headers that `use cpp` brought in
+    std::string messages; // whole lines for standard error
 };
 
-/// `include_folders` are for the headers of `use cpp`. If the cache is of no use, whatever is wrong
-/// with it, the program is built without.
+/// Builds the program. `include_folders` are searched for the headers of `use cpp`. If the cache is
+/// unusable for any reason, the program is built without it.
 [[nodiscard]] BuiltProgram build_program(Toolchain const& toolchain, BuildCache const& cache,
                                          std::vector<GeneratedFile> const& files,
                                          std::vector<std::string> const& include_folders);
 
-/// The program of a cache entry, if that is still there.
+/// Returns the executable of a cache entry, or nothing if the entry no longer exists.
 [[nodiscard]] std::optional<Executable> cached_program(BuildCache const& cache,
                                                        std::string const& entry);
 

@@ -29,7 +29,7 @@ public:
             width_ = std::max(width_, diagnostics::display_width(line));
     }
 
-    /// A line of C++ that came from this line of the source; 0: from none.
+    /// Adds a line of C++ that came from source line `number`, or from no source line if that is 0.
     void row(std::size_t number, std::string_view generated)
     {
         if (number == 0 || number > source_.size()) {
@@ -69,7 +69,7 @@ private:
     std::string text_;
 };
 
-/// The line a directive names, or 0 if it leads elsewhere.
+/// Returns the line number in a #line directive, or 0 if the directive names another file.
 std::size_t mapped_line(std::string_view directive, std::string_view source_path)
 {
     directive.remove_prefix(std::string_view{"#line "}.size());
@@ -92,7 +92,7 @@ std::string side_by_side(std::string_view source, std::string_view source_path,
             mapped = mapped_line(line, source_path);
             continue;
         }
-        // The brace stands on a line of its own only in C++.
+        // An opening brace on a line of its own has no counterpart in the Janus source.
         page.row(line == "{" ? 0 : mapped, line);
         mapped += mapped != 0;
     }

@@ -1,4 +1,4 @@
-//! Janus on the left, the C++ it became on the right, for people who compare them. Pure text.
+//! Formats Janus source on the left and the generated C++ on the right, for comparison.
 #pragma once
 
 #include <string>
@@ -6,8 +6,8 @@
 
 namespace janus::driver {
 
-/// `generated` is C++ with #line directives; those that name `source_path` say what stands beside
-/// what, and none of them is shown. Lines of the source that became nothing stand alone.
+/// Aligns the lines of `generated` with those of `source`, using the #line directives that name
+/// `source_path`. The directives are not shown. A source line without C++ gets a row of its own.
 [[nodiscard]] std::string side_by_side(std::string_view source, std::string_view source_path,
                                        std::string_view generated);
 

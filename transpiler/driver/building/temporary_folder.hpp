@@ -1,4 +1,4 @@
-//! A new, empty folder that is removed with all it holds when the object goes.
+//! A new, empty folder that the destructor removes together with its contents.
 #pragma once
 
 #include <cstdlib>
@@ -10,7 +10,7 @@ namespace janus::driver {
 
 class TemporaryFolder {
 public:
-    /// Throws std::filesystem::filesystem_error if none can be made in `parent`.
+    /// Creates the folder in `parent`. Throws std::filesystem::filesystem_error if that fails.
     explicit TemporaryFolder(std::filesystem::path const& parent)
     {
         std::string pattern = std::filesystem::absolute(parent / "janusc-XXXXXX").string();

@@ -78,7 +78,7 @@ std::string link_problem(Toolchain const& toolchain, fs::path const& file)
                : fmt::format("libraries that '{}' names are missing:{}", file.string(), missing);
 }
 
-// Lines are always there, for backtraces.
+// Every mode includes line tables, because backtraces need them.
 std::vector<std::string> flags_of(BuildMode mode)
 {
     switch (mode) {
@@ -101,7 +101,7 @@ std::vector<std::string> fast_link_flags(platform::ObjectFormat format)
     return {};
 }
 
-/// Not `-Wp,…` and its relatives.
+/// Returns whether a flag controls warnings. `-Wp,…`, `-Wl,…` and similar flags do not.
 bool is_warning_flag(std::string const& flag)
 {
     return flag.starts_with("-W") && flag.find(',') == std::string::npos;
@@ -118,7 +118,7 @@ public:
             toolchain.link_flags = {"-static"};
     }
 
-    /// False if the line is none of this format's.
+    /// Applies one line of toolchain.txt. Returns false if the line is invalid.
     bool parse(std::string const& line)
     {
         if (line.empty())
@@ -148,8 +148,8 @@ private:
             toolchain.link_flags.push_back(value);
         } else if (key == "include" || key == "system") {
             std::string const folder = absolute(value).string();
-            // Warnings are wanted about the program, not about the runtime. Compilers search
-            // /usr/include anyway, and naming it breaks #include_next in their own headers.
+            // -isystem suppresses warnings about the runtime's headers. /usr/include is skipped,
+            // because compilers search it anyway and naming it breaks their #include_next.
             if (std::error_code error; !fs::equivalent(folder, "/usr/include", error))
                 toolchain.compile_flags.insert(toolchain.compile_flags.end(), {"-isystem", folder});
             if (key == "include")
@@ -198,7 +198,7 @@ void apply_environment(Toolchain& toolchain)
 
 void identify(Toolchain& toolchain, BuildCache const* cache)
 {
-    // A compiler that does not reply fails in the build, which shows what it printed.
+    // If the compiler cannot be identified, the build fails later and shows the compiler's output.
     CompilerVersion const version = (cache ? query_compiler_cached(toolchain.compiler, *cache)
                                            : query_compiler(toolchain.compiler))
                                         .value_or(CompilerVersion{});
@@ -209,8 +209,9 @@ void identify(Toolchain& toolchain, BuildCache const* cache)
     if (auto const files = find_programs(toolchain.compiler); !files.empty())
         hash.add_status(fs::canonical(files.front(), error));
     if (toolchain.mode == BuildMode::quick && !toolchain.is_clang)
-        toolchain.compile_flags.emplace_back("-ffold-simple-inlines"); // std::move is no call
-    if (is_optimised(toolchain.mode) && !toolchain.is_clang)           // as janus_add_sources does
+        // Inlines std::move even at -O0
+        toolchain.compile_flags.emplace_back("-ffold-simple-inlines");
+    if (is_optimised(toolchain.mode) && !toolchain.is_clang) // as janus_add_sources does
         toolchain.compile_flags.insert(toolchain.compile_flags.begin(),
                                        "--param=max-inline-insns-auto=70");
     for (std::string const& flag : toolchain.compile_flags)
@@ -226,7 +227,7 @@ void identify(Toolchain& toolchain, BuildCache const* cache)
     for (std::string const& flag : toolchain.warning_flags)
         hash.add(flag);
     hash.add_status(platform::own_executable());
-    // Programs need the shared library in there.
+    // Programs link against the shared library in the precompiled folder.
     hash.add_status(toolchain.precompiled());
     toolchain.identity = hash.text();
 }
@@ -258,7 +259,7 @@ std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode, BuildCach
     if (std::string problem = link_problem(reader.toolchain, file); !problem.empty())
         return ToolchainError{std::move(problem)};
     apply_environment(reader.toolchain);
-    // Looking for warnings takes time, and nobody would see them.
+    // Warnings are off by default, because they cost time and would not be shown.
     if (reader.toolchain.warning_flags.empty())
         reader.toolchain.warning_flags = {"-w"};
     reader.toolchain.fast_link_flags = fast_link_flags(reader.toolchain.format);

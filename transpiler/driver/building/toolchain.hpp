@@ -1,6 +1,6 @@
-//! The tools that `janusc run` builds programs with: the C++ compiler, the runtime's headers and
-//! libraries. The build of Janus writes it down (cmake/JanusToolchain.cmake); janusc finds that
-//! file from its own place, so a tree may be moved as a whole. Reads files, so for the driver only.
+//! The tools that `janusc run` builds programs with: the C++ compiler and the runtime's headers and
+//! libraries. cmake/JanusToolchain.cmake lists them in toolchain.txt. janusc finds that file
+//! relative to its own executable, so an installation can be moved as a whole.
 #pragma once
 
 #include "platform/linker.hpp"
@@ -23,24 +23,25 @@ enum class BuildMode {
 
 struct Toolchain {
     BuildMode mode = BuildMode::quick;
-    std::filesystem::path folder; // of the file that describes it
+    std::filesystem::path folder; // contains toolchain.txt
     std::string compiler;
     bool is_clang = false;
     platform::ObjectFormat format = platform::ObjectFormat::elf;
-    std::vector<std::string> compile_flags;   // include folders too
-    std::vector<std::string> warning_flags;   // they leave a precompiled header valid
+    std::vector<std::string> compile_flags; // including the include folders
+    // Separate, because they do not invalidate a precompiled header
+    std::vector<std::string> warning_flags;
     std::string linker;                       // the compiler that the runtime was built with
-    std::vector<std::string> fast_link_flags; // choose mold or another one, if it is installed
-    std::vector<std::string> link_flags;      // behind the objects, in order
+    std::vector<std::string> fast_link_flags; // select mold or another fast linker, if installed
+    std::vector<std::string> link_flags;      // passed after the objects, in this order
     std::vector<std::filesystem::path> include_folders; // the runtime's own
-    std::vector<std::filesystem::path> libraries;       // files among link_flags
-    /// Each changes whenever what was built before might differ from what is built now: an object,
-    /// the runtime as a shared library, and a program.
+    std::vector<std::filesystem::path> libraries;       // the files among link_flags
+    /// Hashes for cache keys. They cover everything in the toolchain that affects, in this order,
+    /// an object file, the runtime's shared library and a program.
     std::string compile_identity;
     std::string link_identity;
     std::string identity;
 
-    /// Where the installation keeps what was compiled in advance for these tools, if anything.
+    /// Returns the folder in which the installation keeps precompiled files for this toolchain.
     [[nodiscard]] std::filesystem::path precompiled() const
     {
         return folder / "precompiled" / link_identity;
@@ -48,15 +49,15 @@ struct Toolchain {
 };
 
 struct ToolchainError {
-    std::string text; // what, where, and what to do
+    std::string text; // the problem and how to fix it
 };
 
-/// JANUS_TOOLCHAIN names another file, JANUS_CXX another compiler, JANUS_CXXFLAGS further flags.
-/// `cache` remembers which compiler that is, and may be null.
+/// Reads toolchain.txt. JANUS_TOOLCHAIN overrides the file, JANUS_CXX overrides the compiler, and
+/// JANUS_CXXFLAGS adds flags. `cache` remembers the compiler's version, and may be null.
 [[nodiscard]] std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode,
                                                                      BuildCache const* cache);
 
-/// The folder janusc itself lies in.
+/// Returns the folder that contains the janusc executable.
 [[nodiscard]] std::filesystem::path program_folder();
 
 } // namespace janus::driver

@@ -1,4 +1,4 @@
-//! The meaning of `-Werror`, `-WCODE` and `-Wno-CODE`. Pure.
+//! Interprets `-Werror`, `-WCODE` and `-Wno-CODE`.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -9,7 +9,7 @@
 
 namespace janus::driver {
 
-/// `flag` is what stands behind `-W`. Gives what is wrong with it, or nothing.
+/// Applies `flag`, the text after `-W`, to `policy`. Returns an error message if it is invalid.
 [[nodiscard]] std::optional<std::string> apply_warning_flag(std::string_view flag,
                                                             diagnostics::Policy& policy);
 
