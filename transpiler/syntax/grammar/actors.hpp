@@ -223,10 +223,6 @@ struct option_without_colon {
         throw SyntaxError{Code::P0006, in.token() + 1, no_token, "`:`", in.token()};
     }
 };
-inline bool rfc_child_ahead(TokenInput const& in)
-{
-    return in.kind() == T::word_child && in.kind(1) == T::paren_open;
-}
 struct rfc_child_arguments
     : with_commas<Commas::in_list,
                   enclosed<paren_open, seq<type, star<comma, expression>>, paren_close>> {};
