@@ -1,5 +1,6 @@
-//! Memory of one syntax tree. Nodes are trivially destructible and live until the arena dies, so a
-//! tree costs one pointer bump a node and is freed at once. Not thread-safe: one arena, one parse.
+//! The memory of one syntax tree. Nodes are trivially destructible and live as long as the arena,
+//! so allocation is a pointer bump and the whole tree is freed at once. An arena is not
+//! thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -27,7 +28,7 @@ public:
             T{std::forward<Arguments>(arguments)...};
     }
 
-    /// A list as the tree holds it: the elements move into the arena.
+    /// Copies the elements into the arena, and returns a view of the copy.
     template <class T> std::span<T> list(std::vector<T> const& elements)
     {
         static_assert(std::is_trivially_copyable_v<T>);

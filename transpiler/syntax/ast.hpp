@@ -1,7 +1,7 @@
-//! The untyped syntax tree. Plain structs in an arena: each node is its base (kind and span) plus
-//! its parts; `as<T>(node)` goes down, a `switch` on `kind` chooses. The tree says what was
-//! written, nothing about what it means; `janus::semantics` turns it into a typed program. Texts
-//! are views into the source or the arena.
+//! The untyped syntax tree. Nodes are plain structs in an arena, and each derives from a base that
+//! holds its kind and span. Switch on `kind`, and downcast with `as<T>(node)`. The tree records
+//! only what was written; `janus::semantics` turns it into a typed program. Strings are views into
+//! the source or the arena.
 #pragma once
 
 #include "source/span.hpp"
@@ -51,7 +51,7 @@ template <class T, class Base> T const* get_if(Base const* node)
 enum class TypeKind : std::uint8_t {
     named,     // a.b[T, U]
     optional,  // ?T, T?
-    result,    // T ! E, !T, E!T: sides as written
+    result,    // T ! E, !T or E!T; the sides are kept as written
     list,      // [T]
     array,     // [N]T
     slice,     // []T
@@ -59,10 +59,10 @@ enum class TypeKind : std::uint8_t {
     function,  // fn(A) -> R
     reference, // &T, &mut T
     dyn,       // &dyn Trait
-    pointer,   // *T and other forms of :sovereign: parsed to be refused
+    pointer,   // *T and other :sovereign forms; parsed only to be rejected
     one_of,    // A | B
     structure, // { a: T } or struct { … }
-    error,     // could not be read; reported
+    error,     // a syntax error that was already reported
 };
 
 struct Type {
@@ -74,9 +74,9 @@ struct NamedType : Type {
     static constexpr TypeKind this_kind = TypeKind::named;
     Path path;
     List<Type*> arguments;
-    bool angle_brackets = false; // Name<T>: W0004
+    bool angle_brackets = false; // written as Name<T>, which causes W0004
 };
-/// One inner type: optional, list, slice, reference (`mut`), pointer.
+/// A type with one inner type. Its kind is optional, list, slice, reference or pointer.
 struct WrappedType : Type {
     Type* inner = nullptr;
     bool mut = false;
@@ -91,7 +91,7 @@ struct ArrayType : Type {
     Expr* size = nullptr;
     Type* element = nullptr;
 };
-/// tuple and one_of.
+/// A type of kind tuple or one_of.
 struct ManyType : Type {
     List<Type*> parts;
 };
@@ -134,8 +134,8 @@ struct Pattern {
     PatternKind kind;
     Span span;
 };
-/// `field: pattern`, or `field` alone when `pattern` is null. `..rest` is a RestPattern in
-/// `pattern` without a name.
+/// `field: pattern`, or `field` alone when `pattern` is null. For `..rest`, `name` is empty and
+/// `pattern` is a RestPattern.
 struct FieldPattern {
     Name name;
     Pattern* pattern = nullptr;
@@ -149,7 +149,7 @@ struct PathPattern : Pattern {
     List<Pattern*> elements;   // positional
     List<FieldPattern> fields; // named
 };
-/// The name that is the whole pattern; none if the pattern is more.
+/// Returns the name if the pattern is just one name, and an empty name otherwise.
 inline Name single_name(Pattern const* pattern)
 {
     auto const* path = get_if<PathPattern>(pattern);
@@ -162,9 +162,9 @@ struct AtPattern : Pattern {
     Name name;
     Pattern* inner = nullptr;
 };
-/// literal, not_literal.
+/// A pattern of kind literal or not_literal.
 struct LiteralPattern : Pattern {
-    Expr* value = nullptr; // a literal, or unary minus of one
+    Expr* value = nullptr; // a literal or a negated literal
 };
 struct RangePattern : Pattern {
     static constexpr PatternKind this_kind = PatternKind::range;
@@ -172,11 +172,11 @@ struct RangePattern : Pattern {
     Expr* high = nullptr;
     bool exclusive = false; // ..<
 };
-/// tuple, list, either.
+/// A pattern of kind tuple, list or either.
 struct ManyPattern : Pattern {
     List<Pattern*> elements;
 };
-/// `name: width`; without a width it is `...name`, which takes what is left.
+/// `name: width`. If `width` is null, the part is `...name`, which matches the remaining bits.
 struct BitsPart {
     Name name;
     Expr* width = nullptr;

@@ -21,7 +21,7 @@ enum class DeclKind : std::uint8_t {
     error,
 };
 
-/// `@name(args)`; `{.directive.}` reads as the annotation `directive`.
+/// `@name(args)`. A `{.directive.}` is represented as an annotation named `directive`.
 struct Annotation {
     Name name;
     List<Argument> arguments;
@@ -57,17 +57,17 @@ struct Contract {
 };
 struct Function : Decl {
     static constexpr DeclKind this_kind = DeclKind::function;
-    Path owner; // func Type.method: path before the last name
+    Path owner; // the `Type` of `func Type.method`
     bool async = false;
     List<GenericParameter> generics;
     List<Parameter> parameters;
     Type* result = nullptr; // null: no arrow
-    bool arrow = false;     // `-> T` was written (against the arrow-less `!T`)
+    bool arrow = false;     // true for `-> T`, false for `!T` without an arrow
     Name context;           // with ctx
     Expr* context_where = nullptr;
     List<Bound> bounds;
     List<Contract> contracts;
-    Block* body = nullptr; // null: a signature
+    Block* body = nullptr; // null for a signature without a body
 };
 enum class ExternKind : std::uint8_t { function, type, enumeration };
 struct Extern : Decl {
@@ -122,8 +122,8 @@ struct Impl : Decl {
     Type* type = nullptr;
     List<Function*> methods;
 };
-/// `type A = T`, `type A = unique T`. `type A = struct { … }` and `= enum { … }` read as Struct and
-/// Variants.
+/// `type A = T` or `type A = unique T`. The forms `type A = struct { … }` and `type A = enum { … }`
+/// are represented as Struct and Variants instead.
 struct Alias : Decl {
     static constexpr DeclKind this_kind = DeclKind::alias;
     List<GenericParameter> generics;
@@ -141,7 +141,7 @@ enum class HookKind : std::uint8_t {
     on_down,
     on_reminder,
 };
-/// As it is written.
+/// Returns the keyword of a hook.
 inline std::string_view to_string(HookKind kind)
 {
     switch (kind) {
@@ -207,7 +207,7 @@ struct Actor : Decl {
     bool has_parameters = false;
     List<Clause> clauses;
     List<ActorMember> members;
-    bool shared_end = false; // its receive's `end` closed it too
+    bool shared_end = false; // the `end` of its `receive` also closes the actor
     bool brace = false;
 };
 struct Option {

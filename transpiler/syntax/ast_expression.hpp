@@ -113,7 +113,7 @@ struct TupleIndex : Expr {
     std::uint32_t index = 0;
     bool optional = false; // ?.
 };
-/// One of `[a]`, `[a:b]`, `[?T]`: an expression, a colon slice, or a type that is no expression.
+/// An index argument: an expression `[a]`, a slice `[a:b]`, or a type such as `[?T]`.
 struct IndexArgument {
     Expr* value = nullptr;
     Type* type = nullptr;
@@ -121,7 +121,7 @@ struct IndexArgument {
     Expr* slice_end = nullptr;
     Expr* slice_step = nullptr;
 };
-/// Indexing or generic instantiation: semantics resolves it by what `base` is.
+/// Indexing or generic instantiation. Semantic analysis decides which, depending on `base`.
 struct Index : Expr {
     static constexpr ExprKind this_kind = ExprKind::index;
     Expr* base = nullptr;
@@ -131,7 +131,7 @@ struct Index : Expr {
 struct Argument {
     Name name; // f(name: value)
     Expr* value = nullptr;
-    Type* type = nullptr; // an argument that only a type can be
+    Type* type = nullptr; // set if the argument can only be parsed as a type
     bool spread = false;  // **value
 };
 struct Call : Expr {
@@ -141,7 +141,7 @@ struct Call : Expr {
     bool command = false;  // print "x", y
     bool trailing = false; // the last argument was written as a block after the call
 };
-/// `send a, m` and `spawn X, args` keep their shape: a Call with `command`.
+// `send a, m` is represented as a Call with `command` set.
 
 enum class UnaryOp : std::uint8_t { minus, not_, bit_not, reference, reference_mut };
 struct Unary : Expr {
@@ -190,11 +190,12 @@ struct Pipe : Expr {
     Expr* left = nullptr;
     Expr* right = nullptr;
 };
-/// One operand: try_, propagate (`e?`), unwrap (`e.?`), deref (`e.*`), await, comptime, paren.
+/// An expression of kind try_, propagate (`e?`), unwrap (`e.?`), deref (`e.*`), await, comptime or
+/// paren. Each has one operand.
 struct Wrapped : Expr {
     Expr* operand = nullptr;
 };
-/// `((e))` is e.
+/// Returns the expression inside any number of parentheses.
 inline Expr const* without_parentheses(Expr const* expression)
 {
     while (expression->kind == ExprKind::paren)
@@ -207,8 +208,8 @@ struct Catch : Expr {
     Expr* operand = nullptr;
     CatchForm form{};
     Name binding;          // may be empty or "_"
-    Expr* value = nullptr; // form value
-    Block* body = nullptr; // the others
+    Expr* value = nullptr; // set for CatchForm::value
+    Block* body = nullptr; // set for the other forms
 };
 struct WithContext : Expr {
     static constexpr ExprKind this_kind = ExprKind::with_context;
@@ -276,7 +277,7 @@ struct Match : Expr {
     Expr* value = nullptr;
     List<MatchArm> arms;
     bool brace = false;
-    bool incomplete = false; // an arm is missing that could not be read
+    bool incomplete = false; // an arm was dropped because of a syntax error
 };
 struct BlockExpr : Expr {
     static constexpr ExprKind this_kind = ExprKind::block;
@@ -295,7 +296,7 @@ struct Closure : Expr {
     bool expression = false; // the body is one expression
     bool func_form = false;
 };
-/// array, tuple, slice_literal (`type` set).
+/// An expression of kind array, tuple or slice_literal. Only a slice_literal has `type`.
 struct Many : Expr {
     List<Expr*> elements;
     Type* type = nullptr;
@@ -305,19 +306,19 @@ struct ArrayRepeat : Expr {
     Expr* value = nullptr;
     Expr* count = nullptr;
 };
-/// `name: value`; bare expression (no name); `..base` (spread).
+/// A field of a literal: `name: value`, an expression without a name, or the spread `..base`.
 struct FieldInit {
     Name name;
     Expr* value = nullptr;
     bool spread = false;
 };
-/// struct_literal (`path`), enum_literal (`.Variant`, path of one), anonymous_literal (`.{ … }`),
-/// table (`{ k: v }`).
+/// An expression of kind struct_literal, enum_literal (`.Variant`, whose path has one name) or
+/// anonymous_literal (`.{ … }`).
 struct Literal : Expr {
     Path path;
     List<Type*> type_arguments;
     List<FieldInit> fields;
-    bool has_fields = false; // `.Variant { }` against `.Variant`
+    bool has_fields = false; // distinguishes `.Variant { }` from `.Variant`
 };
 /// Table keys may be strings and integers, so they are expressions.
 struct TableEntry {
@@ -337,7 +338,7 @@ struct OperatorReference : Expr {
     static constexpr ExprKind this_kind = ExprKind::operator_reference;
     BinaryOp op{};
 };
-/// return_, break_, continue_, fail: `value` or `label` may be missing.
+/// An expression of kind return_, break_, continue_ or fail. `value` and `label` are optional.
 struct Jump : Expr {
     Expr* value = nullptr;
     Name label;

@@ -30,7 +30,7 @@ struct Import {
     Name alias;
 };
 enum class ItemKind : std::uint8_t { profile, module, import, statement };
-/// A declaration is a statement of kind `declaration`.
+/// A top-level item. A declaration is represented as a statement of kind `declaration`.
 struct Item {
     ItemKind kind{};
     Span span;
@@ -40,7 +40,7 @@ struct Item {
     Stmt* statement = nullptr;
 };
 
-/// `text` is without its marker; `own_line` is false for a comment after code on the same line.
+/// A comment. `text` excludes the marker, and `own_line` is false if code precedes the comment.
 struct Comment {
     Span span;
     std::string_view text;
@@ -54,9 +54,9 @@ struct Module {
     std::uint32_t file = 0;
     List<Item> items;
     std::vector<Comment> comments; // in source order; attached by position when code is emitted
-    bool complete = false;         // no syntax error
-    std::unordered_set<std::string_view> lost_names;   // declared where the syntax is wrong
-    std::unordered_set<std::string_view> record_names; // see syntax/undeclared_records.hpp
+    bool complete = false;         // true if there was no syntax error
+    std::unordered_set<std::string_view> lost_names;   // declared in unparsable code
+    std::unordered_set<std::string_view> record_names; // see repair/undeclared_records.hpp
     /// The indexes of the `end` tokens that are names, as in `end - start`, and close no block.
     std::vector<std::uint32_t> names_spelled_end;
 };

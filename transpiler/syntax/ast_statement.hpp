@@ -22,7 +22,7 @@ enum class StmtKind : std::uint8_t {
     error,
 };
 
-/// `guard` is the postfix `when e`; with `unless` it is negated.
+/// A postfix guard: `when e`, or `unless e`, which negates the condition.
 struct Guard {
     Expr* condition = nullptr;
     bool unless = false;
@@ -70,7 +70,7 @@ struct Defer : Stmt {
 struct While : Stmt {
     static constexpr StmtKind this_kind = StmtKind::while_;
     Name label;
-    Condition condition; // value null: `loop`
+    Condition condition; // its value is null for `loop`
     Block* body = nullptr;
 };
 struct For : Stmt {
@@ -120,14 +120,14 @@ struct After {
     Expr* timeout = nullptr;
     Block* body = nullptr;
 };
-/// Arms, or (second form) a block that sees the message as `name`, or as `__msg`.
+/// A `receive` has either arms, or a `body` that sees the message as `name` or as `__msg`.
 struct Receive : Stmt {
     static constexpr StmtKind this_kind = StmtKind::receive;
     List<ReceiveArm> arms;
     Name name;
     Block* body = nullptr;
     After* after = nullptr;
-    bool incomplete = false; // an arm is missing that could not be read
+    bool incomplete = false; // an arm was dropped because of a syntax error
 };
 struct DeclStmt : Stmt {
     static constexpr StmtKind this_kind = StmtKind::declaration;
@@ -137,7 +137,7 @@ struct Yield : Stmt {
     static constexpr StmtKind this_kind = StmtKind::yield;
     Expr* value = nullptr;
 };
-/// A statement that fits no rule. `names` are those that it seems to declare.
+/// A statement that could not be parsed. `names` are the variables that it seems to declare.
 struct DamagedStmt : Stmt {
     static constexpr StmtKind this_kind = StmtKind::error;
     List<Name> names;

@@ -128,7 +128,7 @@ private:
             }
             end_of_children = child.last();
         }
-        // The `else` or `end` behind a branch is not a part of the branch's node.
+        // The `else` or `end` after a branch is not a part of the branch's node.
         bool const has_closer = end_of_children < node.last() && is_closer(node.last() - 1);
         if (has_closer)
             close(block, node.last() - 1);
@@ -212,8 +212,8 @@ private:
                                  : "put the lines into `do … end`, or align the two statements"));
     }
 
-    /// Returns the token that gives the statement between two line starts a body or a value
-    /// without a block, which a reader could take to go on below: `catch |e| log(e)`, for example.
+    /// Searches the tokens `[first, next)` for one that takes a body or a value without a block, as
+    /// in `catch |e| log(e)`. A reader could expect such a statement to continue on the next line.
     [[nodiscard]] std::optional<std::uint32_t> blockless_opener(std::uint32_t first,
                                                                 std::uint32_t next) const
     {

@@ -9,9 +9,9 @@
 
 namespace janus::syntax {
 
-/// The output of the grammar: one flat record for each construct it recognised, parents before
-/// their children. `size` counts the records below one, so the next sibling of record `i` is `i + 1
-/// + size`. Plain data, filled by `parser.cpp`, read by `builder/`.
+/// The output of the grammar is a flat array of records, one for each construct that it recognised,
+/// with parents before their children. `size` counts the descendants of a record, so the next
+/// sibling of record `i` is `i + 1 + size`. `parser.cpp` fills the array, and `builder/` reads it.
 
 enum class NodeKind : std::uint8_t {
 #define JANUS_NODE(kind) kind,
@@ -26,16 +26,16 @@ struct Node {
     NodeKind kind{};
 };
 
-/// A syntax error as the grammar found it. `opening` is the bracket or `do` that lacks its end, or,
-/// if something is expected, has the wrong one.
+/// A syntax error that the grammar found. If `opening` is set, it is the bracket or `do` that was
+/// never closed or, if `expected` is not empty, that was closed with the wrong token.
 struct SyntaxError {
     diagnostics::Code code{};
     std::uint32_t token = 0;
     std::uint32_t opening = no_token;
     char const* expected = "";
-    /// The word behind which it is expected, if that is worth saying.
+    /// The word after which `expected` should follow, if the message should name it.
     std::uint32_t after = no_token;
-    /// `expected` is all there is to say.
+    /// If true, `expected` is the whole message that follows the quoted token.
     bool complete = false;
 };
 

@@ -6,8 +6,8 @@
 
 namespace janus::syntax {
 
-/// One record of the grammar with its children, or nothing. Cheap to copy; valid as long as
-/// the records are. Read-only.
+/// A nullable, read-only view of one grammar record and its children. It is cheap to copy, and
+/// valid as long as the records are.
 class NodeView {
 public:
     class Iterator {
@@ -36,7 +36,7 @@ public:
     [[nodiscard]] Iterator end() const { return Iterator(node_ + 1 + node_->size); }
     [[nodiscard]] bool has_children() const { return node_->size != 0; }
 
-    /// The first child of a kind, or nothing.
+    /// Returns the first child of the given kind, or a null view.
     [[nodiscard]] NodeView find(NodeKind kind) const
     {
         for (NodeView const child : *this) {
@@ -46,9 +46,9 @@ public:
         }
         return {};
     }
-    /// The only or first child; there must be one.
+    /// Returns the first child, which must exist.
     [[nodiscard]] NodeView front() const { return NodeView(node_ + 1); }
-    /// All children, for random access.
+    /// Returns all children, for random access.
     [[nodiscard]] std::vector<NodeView> children() const
     {
         std::vector<NodeView> result;

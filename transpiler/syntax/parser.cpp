@@ -21,7 +21,7 @@ using diagnostics::Code;
 
 namespace {
 
-// More would only be counted; stopping keeps hopeless input cheap.
+// Parsing stops after this many errors, because further errors would not be shown anyway.
 constexpr std::size_t max_errors = 500;
 
 class Parser {
@@ -45,7 +45,7 @@ public:
                              : lost_names(list_, file_.text(), input_.skipped());
     }
 
-    /// Problems found before the tokens came to be as they are.
+    /// Reports the errors that were found while the tokens were repaired.
     void begin_with(std::vector<SyntaxError> const& errors)
     {
         input_.errors() = errors;
@@ -56,7 +56,7 @@ public:
     std::vector<diagnostics::Diagnostic> const& layout_errors() const { return layout_errors_; }
     std::vector<std::uint32_t> const& names_spelled_end() const { return names_spelled_end_; }
 
-    /// How many tokens were not understood.
+    /// Returns how many tokens error recovery has skipped.
     std::size_t lost_tokens() const
     {
         auto skipped = input_.skipped();
@@ -72,7 +72,7 @@ public:
         return lost;
     }
 
-    // Item by item, so that the records of one item are all that is held at a time.
+    // Parses one item at a time, so that only the records of that item are in memory.
     std::vector<ast::Item> run()
     {
         std::vector<ast::Item> items;
@@ -164,7 +164,7 @@ private:
         return token == 0 ? 0 : list_.tokens[token - 1].begin;
     }
 
-    // A syntax error on a line that the lexer complained about is an echo of that.
+    // Returns whether the token's line already has an error, of which another would be a follow-on.
     [[nodiscard]] bool damaged(std::uint32_t token) const
     {
         return !damaged_lines_.empty() &&
@@ -184,18 +184,19 @@ private:
     std::size_t reported_ = 0;
 };
 
-/// One reading of a file, with what it found.
+/// The result of parsing a file once, with either its original or its repaired tokens.
 struct Attempt {
     diagnostics::Diagnostics diagnostics;
     std::vector<ast::Item> items;
     std::unordered_set<std::string_view> lost_names;
-    std::vector<SyntaxError> errors; // those of the grammar
+    std::vector<SyntaxError> errors; // the errors that the grammar found
     std::vector<diagnostics::Diagnostic> layout_errors;
     std::vector<std::uint32_t> names_spelled_end;
     std::size_t cost = 0;
 };
 
-// A mistake is worth as many lost tokens as this; one that a repair explains, half of them.
+// When attempts are compared, an error costs as much as this many skipped tokens. An error that a
+// repair explains costs half as much.
 constexpr std::size_t error_cost = 20;
 
 Attempt read(source::SourceFile const& file, TokenList const& list,
@@ -216,7 +217,7 @@ Attempt read(source::SourceFile const& file, TokenList const& list,
     return result;
 }
 
-/// Reads the file again with its tokens repaired, and keeps what explains most with least.
+/// Parses the file again with repaired tokens, and keeps the attempt with the lowest cost.
 void read_repaired(source::SourceFile const& file, Lexed const& lexed, Arena& arena,
                    diagnostics::Diagnostics const& before, Attempt& best)
 {
@@ -230,7 +231,7 @@ void read_repaired(source::SourceFile const& file, Lexed const& lexed, Arena& ar
         }
         return errors;
     };
-    // A repaired line may show the next mistake.
+    // Several passes are needed, because repairing one error may reveal the next.
     constexpr std::size_t max_passes = 4;
     auto words = best_tokens;
     auto errors = best.errors;
@@ -280,7 +281,7 @@ ast::Module parse(source::SourceFile const& file, diagnostics::Diagnostics& diag
     module.complete = diagnostics.error_count() == errors_before;
     if (module.complete) {
         module.record_names = undeclared_records(lexed.list, file.text());
-        // In a file with other syntax errors, these would only repeat them.
+        // Layout errors are reported only here, because they would duplicate other syntax errors.
         for (auto const& problem : layout_errors) {
             diagnostics.add(problem);
         }

@@ -6,13 +6,13 @@
 
 namespace janus::syntax {
 
-/// The largest file that is read at all.
+/// The size in bytes above which a file is rejected without being parsed.
 constexpr std::size_t max_file_size = std::size_t{40} * 1024 * 1024;
 
-/// Reads one file into a syntax tree. Never throws for bad input: each mistake is reported
-/// (L and P codes), an error node takes its place, and reading goes on; `complete` tells
-/// whether there was none. The tree refers to the text of `file`, which must outlive it.
-/// May be called from any thread with its own sink.
+/// Parses one file, and never throws for invalid input. Each error is reported (L and P codes) and
+/// replaced by an error node, and parsing continues. `Module::complete` is true if there was no
+/// error. The tree refers to the text of `file`, which must outlive it. Any thread may call this
+/// function with its own sink.
 [[nodiscard]] ast::Module parse(source::SourceFile const& file,
                                 diagnostics::Diagnostics& diagnostics);
 

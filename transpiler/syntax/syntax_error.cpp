@@ -35,7 +35,7 @@ std::string found_text(std::uint32_t token, source::SourceFile const& file, Toke
     return fmt::format("`{}`", text);
 }
 
-// Where a token is missing, the place is right after what stands before it.
+// Returns the span of a token. A line end is reported directly after the token before it.
 source::Span place_of(std::uint32_t token, source::SourceFile const& file, TokenList const& list)
 {
     auto const kind = list.kinds[token];
@@ -90,7 +90,7 @@ Diagnostic wrong_closer(SyntaxError const& error, source::SourceFile const& file
         .at({file.id(), opening.begin, opening.end}, "opened here");
 }
 
-/// Statements that are no value or action of one line.
+/// Returns whether the keyword begins a statement that cannot be used as an expression.
 bool starts_statement(T kind)
 {
     return kind == T::keyword_for || kind == T::keyword_while || kind == T::keyword_let ||
@@ -98,7 +98,7 @@ bool starts_statement(T kind)
            kind == T::keyword_select;
 }
 
-// The keyword of an actor's member that resembles the written word; else empty.
+// Returns the keyword of an actor's member that resembles the written word, or the empty string.
 std::string_view member_like(std::string_view written)
 {
     return diagnostics::nearest_name(written,
@@ -116,7 +116,7 @@ std::uint32_t literal_before_block(std::uint32_t token, TokenList const& list)
     return opens && list.kinds[brace - 1] == T::identifier ? brace - 1 : 0;
 }
 
-/// Before a block, `{` begins that, not a literal.
+/// Adds a hint if a `{` was parsed as the start of a block but was meant as a literal.
 static void explain_braces(Diagnostic& result, SyntaxError const& error, std::uint32_t token,
                            source::SourceFile const& file, TokenList const& list)
 {

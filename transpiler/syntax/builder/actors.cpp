@@ -54,7 +54,8 @@ ast::Decl* Builder::actor(NodeView node)
     result->shared_end = static_cast<bool>(node.find(K::shared_end));
     std::vector<ast::Clause> clauses;
     std::vector<ast::ActorMember> members;
-    std::vector<ast::Stmt*> after; // not yet after_actor_: blocks in it would take it
+    // Kept out of after_actor_ for now, because nested blocks would consume it
+    std::vector<ast::Stmt*> after;
     bool receive_seen = false;
     for (NodeView const child : node) {
         switch (child.kind()) {
@@ -79,7 +80,7 @@ ast::Decl* Builder::actor(NodeView node)
         }
         case K::receive:
         case K::actor_member:
-            // Behind a `receive` that closed the actor, this belongs to the file.
+            // A member after the `receive` that closed the actor belongs to the enclosing scope.
             if (receive_seen && result->shared_end) {
                 NodeView inner = child;
                 if (child.kind() == K::actor_member) {
@@ -170,7 +171,7 @@ ast::Decl* Builder::supervisor(NodeView node)
     result->span = span(node);
     std::vector<ast::Option> header;
     std::vector<ast::SupervisorMember> members;
-    // Options before the body are separated by commas on the head's line.
+    // Options in the header are told from members by their position before the `do` or `{`.
     std::uint32_t body = node.first();
     while (!is(body, T::keyword_do) && !is(body, T::brace_open)) {
         ++body;

@@ -27,7 +27,7 @@ ast::Condition Builder::condition(NodeView node)
 
 ast::Expr* Builder::if_expression(NodeView node)
 {
-    // Chains nest to the right in the tree, so a long one is as bad as deep nesting.
+    // An `else if` chain nests in the tree, so a long chain could overflow the stack later.
     constexpr std::size_t max_parts = 500;
     auto const parts = node.children();
     if (parts.size() > max_parts) {
@@ -89,7 +89,7 @@ ast::Expr* Builder::otherwise(std::vector<NodeView> const& parts, std::size_t at
         auto* const value = expression(inner);
         return wrap(block_of(value), value->span);
     }
-    // `else if`: its own condition and branch, then whatever of the chain is left.
+    // An `else if` has its own condition and branch, and takes over the rest of the chain.
     auto inner = node.children();
     NodeView more;
     if (inner.back().kind() == K::block && inner.size() > 2 &&
@@ -103,7 +103,7 @@ ast::Expr* Builder::otherwise(std::vector<NodeView> const& parts, std::size_t at
     if (!more || !more.has_children()) {
         return chained;
     }
-    // Statements behind a braced `else if` inside `do … end` belong to that branch.
+    // Statements after a braced `else if` inside `do … end` belong to that branch.
     std::vector<ast::Stmt*> statements{expression_statement(chained)};
     for (NodeView const child : more) {
         statements.push_back(statement(child));
@@ -148,7 +148,7 @@ ast::Expr* Builder::match_expression(NodeView node)
     return result;
 }
 
-// A body without `do` or braces is one statement; `expression` tells them apart.
+// A body without `do` or braces is a single statement, and sets `expression` to true.
 ast::Block* Builder::arm_body(NodeView node, bool& expression)
 {
     if (node.kind() == K::block) {

@@ -11,7 +11,7 @@
 
 namespace janus::syntax {
 
-/// A new node with what every node has.
+/// Sets the kind and the span of a new node, and returns the node.
 template <class Node, class Kind> Node* finish(Node* node, Kind kind, source::Span span)
 {
     node->kind = kind;
@@ -19,9 +19,10 @@ template <class Node, class Kind> Node* finish(Node* node, Kind kind, source::Sp
     return node;
 }
 
-/// Turns the grammar's records into the syntax tree and reports what the grammar cannot see
-/// (literals that do not fit, chained comparisons, misplaced guards). One builder for each
-/// file, one thread. The files beside it hold one part of the language each.
+/// Turns the grammar's records (see syntax/node.hpp) into the syntax tree. It reports the errors
+/// that the grammar does not detect, such as invalid literals, chained comparisons and misplaced
+/// guards. Each file gets its own builder. Each source file in this folder handles one part of the
+/// language.
 class Builder {
 public:
     Builder(source::SourceFile const& file, TokenList const& list, Arena& arena,
@@ -48,7 +49,7 @@ private:
     [[nodiscard]] ast::Name name(std::uint32_t token) const { return {text(token), span(token)}; }
     [[nodiscard]] ast::Name name(NodeView node) const;
     [[nodiscard]] ast::Path path(std::uint32_t first, std::uint32_t last);
-    /// The next token; behind its partner for a `[`.
+    /// Returns the token after `token`, or after the matching `]` if `token` is a `[`.
     [[nodiscard]] std::uint32_t past(std::uint32_t token) const;
     void report(diagnostics::Code code, source::Span span, std::string message);
     template <class T> ast::List<T> list(std::vector<T> const& elements)
@@ -198,8 +199,8 @@ private:
     TokenList const& list_;
     Arena& arena_;
     diagnostics::Diagnostics& diagnostics_;
-    /// The members behind the `receive` of an actor whose `end` is shared: they belong to the file,
-    /// right after the actor.
+    /// The members that follow the `receive` of an actor with a shared `end`. They belong to the
+    /// enclosing scope, and are inserted right after the actor.
     std::vector<ast::Stmt*> after_actor_;
 };
 

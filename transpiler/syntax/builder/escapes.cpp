@@ -12,7 +12,7 @@ using diagnostics::Code;
 namespace {
 
 struct Escape {
-    std::size_t size = 0; // with the backslash
+    std::size_t size = 0; // including the backslash
     std::string value;
     char const* problem = nullptr;
 };
@@ -93,7 +93,7 @@ Escape read_escape(std::string_view text)
 
 } // namespace
 
-// The value of what stands between quotes. Without escapes it is the source text itself.
+// Returns the value of the text between quotes. Text without escapes is not copied.
 std::string_view Builder::unescape(std::string_view text, std::uint32_t offset, bool interpolated)
 {
     bool const plain = text.find('\\') == std::string_view::npos &&

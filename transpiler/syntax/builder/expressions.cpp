@@ -34,7 +34,7 @@ enum Level : int {
 struct Operator {
     int level = 0;
     BinaryOp op{};
-    char const* janus = nullptr; // for a spelling of another language
+    char const* janus = nullptr; // the Janus spelling, if this operator is from another language
 };
 
 Operator operator_of(TokenKind kind, bool twice)
@@ -166,7 +166,7 @@ private:
         return finish(result, ExprKind::binary, left, right);
     }
 
-    /// False if what this would mean is not worth guessing.
+    /// Reports misleading combinations of operators. Returns false if the expression is invalid.
     bool check(ast::Expr const* left, Operator op, source::Span op_span)
     {
         if (op.level == equality_level || op.level == comparison_level) {
@@ -234,7 +234,8 @@ private:
         return kind == K::or_handler || kind == K::catch_handler || kind == K::propagate;
     }
 
-    /// `-f()?` is `-(f()?)`: an error has no opposite. `await f()?` is `(await f())?`.
+    /// Returns whether error handling binds tighter than this prefix. `-f()?` means `-(f()?)`,
+    /// because an error cannot be negated, whereas `await f()?` means `(await f())?`.
     bool wants_value(NodeView prefix) const
     {
         T const token = b_.kind(prefix.first());

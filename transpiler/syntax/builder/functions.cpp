@@ -11,7 +11,7 @@ using T = TokenKind;
 
 namespace {
 
-/// `fn(i64) -> bool`, or a name that may stand for it.
+/// Returns whether a type is a function type, or a name that could be an alias for one.
 bool may_be_function(ast::Type const* type)
 {
     auto const* named = ast::get_if<ast::NamedType>(type);
@@ -51,7 +51,8 @@ ast::Function* Builder::function(NodeView node)
         case K::block:
             result->body = block(child);
             if (auto const given = child.find(K::closure_parameters)) {
-                // `-> fn(i64) -> i64 do |x| x + n end`: the closure is what it returns.
+                // In `-> fn(i64) -> i64 do |x| x + n end`, the body is the closure that is
+                // returned.
                 if (may_be_function(result->result))
                     result->body = block_of(closure(child));
                 else
@@ -60,7 +61,7 @@ ast::Function* Builder::function(NodeView node)
             }
             break;
         case K::error_head:
-            result->kind = DeclKind::error; // reported; nothing may rely on its parameters
+            result->kind = DeclKind::error; // already reported; the parameters are unreliable
             break;
         default:
             function_clause(*result, child, bounds, contracts);
@@ -110,7 +111,7 @@ void Builder::require_body(ast::Function const& function)
     }
 }
 
-// A function with its modifiers, as a member of something.
+// Builds a member function, including its annotations and visibility.
 ast::Function* Builder::method(NodeView node)
 {
     auto const before = modifiers(node);
@@ -175,7 +176,7 @@ ast::List<ast::Annotation> Builder::annotations(NodeView node)
     return list(result);
 }
 
-// Annotations before a declaration and the directives in its head.
+// Concatenates the annotations before a declaration and the directives in its head.
 ast::List<ast::Annotation> Builder::joined(ast::List<ast::Annotation> before,
                                            ast::List<ast::Annotation> inside)
 {

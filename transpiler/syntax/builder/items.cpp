@@ -17,7 +17,7 @@ source::Span Builder::span(std::uint32_t token) const
     return {file_.id(), where.begin, where.end};
 }
 
-// Line breaks at the ends are not part of what stands between them.
+// Returns the span of the tokens `[first, last)`, excluding line breaks at either end.
 source::Span Builder::span(std::uint32_t first, std::uint32_t last) const
 {
     while (first < last && is(first, T::newline)) {
@@ -43,7 +43,7 @@ ast::Name Builder::name(NodeView node) const
     return name(node.first());
 }
 
-// The words among some tokens, dots left out.
+// Returns the names among the tokens `[first, last)`, skipping dots and `[…]`.
 ast::Path Builder::path(std::uint32_t first, std::uint32_t last)
 {
     Names names;

@@ -27,7 +27,7 @@ unsigned digit_value(char character)
     return 99;
 }
 
-// value = value * base + digit on 128 bits; false if that does not fit.
+// Computes `literal = literal * base + digit` in 128 bits. Returns false on overflow.
 bool accumulate(ast::IntLiteral& literal, unsigned base, unsigned digit)
 {
     auto const step = [base](std::uint64_t half, std::uint64_t& carry) {
@@ -161,7 +161,7 @@ ast::Expr* Builder::floating(std::uint32_t token)
         result->suffix = {};
     }
     auto const read = std::from_chars(digits.data(), digits.data() + digits.size(), result->value);
-    // One that is too small is zero.
+    // Only overflow is an error. A literal that underflows becomes zero.
     if (read.ec == std::errc::result_out_of_range && std::strtod(digits.c_str(), nullptr) > 1) {
         report(Code::L0005, result->span, fmt::format("bad number `{}`: too large", whole));
     }

@@ -103,7 +103,7 @@ ast::Expr* Builder::call(ast::Expr* callee, NodeView node)
     return result;
 }
 
-// A block after a call is its last argument; after anything else it makes a call.
+// A block after a call becomes its last argument. After anything else, the block forms a new call.
 ast::Expr* Builder::trailing_block(ast::Expr* callee, NodeView node)
 {
     auto const whole = join(callee->span, span(node));

@@ -10,7 +10,7 @@ using diagnostics::Code;
 using K = NodeKind;
 using T = TokenKind;
 
-// Also for records that are no blocks themselves but hold parameters and statements.
+// This also accepts other records that hold parameters and statements, such as closures.
 ast::Block* Builder::block(NodeView node)
 {
     std::vector<ast::Stmt*> statements;
@@ -183,7 +183,7 @@ ast::Guard Builder::guard(NodeView node)
     return {expression(node.front()), is(node.first(), T::keyword_unless)};
 }
 
-// An expression, or a command call such as `print "x", y`.
+// Builds an expression, or a command call such as `print "x", y`.
 ast::Expr* Builder::value(NodeView node)
 {
     return node.kind() == K::command ? command(node) : expression(node);
@@ -262,7 +262,7 @@ ast::Stmt* Builder::var_statement(NodeView node)
     return result;
 }
 
-// A statement, or a closure that ends with what it assigns.
+// Builds an assignment from a statement, or from a closure such as `|x| sum += x`.
 ast::Stmt* Builder::assign(NodeView node)
 {
     auto const parts = node.children();

@@ -189,7 +189,7 @@ ast::Type* Builder::bracket_type(NodeView node)
         result->size = expression(parts[0]);
         return result;
     }
-    // `[N]T`: the size read as a type, because `[T]` alone is a list.
+    // In `[N]T`, the grammar has parsed the size as a type, because `[N]` alone would be a list.
     auto const* const size = type(parts[0]);
     auto const* const named = ast::get_if<ast::NamedType>(size);
     if (named == nullptr || !named->arguments.empty()) {

@@ -7,7 +7,7 @@
 
 namespace janus::syntax {
 
-/// The writer behind `dump`; only `dump*.cpp` use it.
+/// The implementation of `dump`. Only the files in this folder use it.
 class Dumper {
 public:
     std::string take() { return std::move(out_); }

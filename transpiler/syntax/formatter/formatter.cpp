@@ -35,7 +35,7 @@ public:
     }
 
 private:
-    // One line of tokens with the comments before, between and behind them.
+    // Writes the line that starts at token `first`, with its comments. Returns the token after it.
     std::uint32_t line(std::uint32_t first)
     {
         std::uint32_t last = first;
@@ -139,7 +139,7 @@ private:
     std::uint32_t written_ = 0;
 };
 
-// Where an actor ends with the `end` of its `receive`.
+// Collects the offsets at which an actor ends with the `end` of its `receive`.
 void find_shared_ends(ast::List<ast::Item> items, std::vector<std::uint32_t>& ends)
 {
     for (auto const& item : items) {

@@ -7,10 +7,9 @@
 
 namespace janus::syntax {
 
-/// `janusc fmt`: the one layout. Line breaks stay where the author put them; indentation,
-/// spaces within lines and blank lines are ours. No token and no comment is added, dropped or
-/// moved, so the meaning cannot change, and formatting twice changes nothing.
-/// A file with syntax errors (`complete` is false) comes back as it was. Pure.
+/// Formats a file for `janusc fmt`. The author's line breaks are kept, while indentation, spaces
+/// and blank lines are normalised. No token or comment is added, dropped or moved, so the meaning
+/// cannot change, and formatting is idempotent. A file with syntax errors is returned unchanged.
 [[nodiscard]] std::string format(source::SourceFile const& file, ast::Module const& module);
 
 } // namespace janus::syntax

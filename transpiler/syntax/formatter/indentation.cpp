@@ -26,7 +26,7 @@ bool Indentation::shared_end(std::uint32_t token) const
            shared_ends_.end();
 }
 
-// `end` may also be a name: after something that wants an operand, or among brackets.
+// Returns whether an operand must appear at `token`. An `end` in such a position is a name.
 bool Indentation::operand_expected(std::uint32_t token) const
 {
     if (token == 0) {
@@ -55,7 +55,7 @@ bool Indentation::closes(std::uint32_t token) const
     }
 }
 
-// An `else` between the branches of one `do … end`.
+// Returns whether the token is an `else` between the branches of one `do … end`.
 bool Indentation::middle_else(std::uint32_t token) const
 {
     if (kind(token) != T::keyword_else || frames_.empty() || frames_.back().flat_ifs > 0 ||
@@ -76,7 +76,8 @@ bool Indentation::middle_else(std::uint32_t token) const
     return before != T::keyword_end && !after_branch && !(after_brace && braces_follow(token));
 }
 
-// `else {` and `else if c {` go with a `}`, the same with `do` goes with the `do` before.
+// Returns whether a `{` opens the next block on this line. An `else` with braces continues a braced
+// `if`, whereas an `else` with `do` continues the enclosing `do` block.
 bool Indentation::braces_follow(std::uint32_t token) const
 {
     for (;; ++token) {
@@ -110,7 +111,7 @@ bool Indentation::heads_block(std::uint32_t token) const
     }
 }
 
-// `.Name … =>` begins an arm, whatever stands before it.
+// Returns whether the line is an arm. `.Name … =>` never continues the previous line.
 bool Indentation::arm(std::uint32_t first) const
 {
     for (std::uint32_t at = first; at < list_.size(); ++at) {
@@ -174,7 +175,7 @@ bool Indentation::begins_operator(std::uint32_t first) const
     }
 }
 
-// `do |x|` and `{ |x, y|`.
+// Returns whether the `|` at `last` ends block parameters, as in `do |x|` or `{ |x, y|`.
 bool Indentation::ends_parameters(std::uint32_t last) const
 {
     for (std::uint32_t at = last; at-- > 1 && kind(at) != T::newline;) {
@@ -185,7 +186,7 @@ bool Indentation::ends_parameters(std::uint32_t last) const
     return false;
 }
 
-// The line before ended where its statement cannot end.
+// Returns whether a statement must continue after a line that ends with the token `last`.
 bool Indentation::leaves_statement_open(std::uint32_t last) const
 {
     switch (kind(last)) {
@@ -254,7 +255,7 @@ std::uint32_t Indentation::next_line(std::uint32_t first, std::uint32_t last)
     if (!is_continuation) {
         head_statement_ = heads_block(first);
     }
-    // A block belongs to the `if` or `while` above, wherever its condition was broken.
+    // A block is indented relative to its `if` or `while`, even if the condition spans lines.
     bool const headed = head_statement_ || head_open_;
     std::uint32_t const base = is_continuation && headed ? line_level_ : level;
     for (std::uint32_t token = first; token < last; ++token) {
@@ -266,7 +267,7 @@ std::uint32_t Indentation::next_line(std::uint32_t first, std::uint32_t last)
     return level;
 }
 
-// `match P { a: 1 } {`: the first braces are no body.
+// Detects the first braces in `match P { a: 1 } {`, which belong to a literal and not the body.
 bool Indentation::is_value(std::uint32_t token) const
 {
     return top().match_head && kind(token) == T::brace_open && is_word(kind(token + 1)) &&

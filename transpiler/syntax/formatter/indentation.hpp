@@ -8,39 +8,39 @@
 
 namespace janus::syntax {
 
-/// Follows brackets and blocks from line to line and says how far each line is indented.
-/// Feed it every line in order. Used by one thread.
+/// Tracks open brackets and blocks to compute the indentation level of each line. The caller must
+/// pass every line in order.
 class Indentation {
 public:
-    /// `shared_ends`: offsets just behind each `end` that closes a `receive` and its actor.
+    /// `shared_ends` holds the offset after each `end` that closes both a `receive` and its actor.
     Indentation(TokenList const& list, std::vector<std::uint32_t> shared_ends)
         : list_(list), shared_ends_(std::move(shared_ends))
     {}
 
-    /// The level of the line that consists of tokens `[first, last)`; takes the line's openings
-    /// and closings into account for those that follow.
+    /// Returns the level of the line with the tokens `[first, last)`, and records what the line
+    /// opens and closes.
     [[nodiscard]] std::uint32_t next_line(std::uint32_t first, std::uint32_t last);
 
-    /// The level of a comment on a line of its own before the next line.
+    /// Returns the level inside the innermost open block or bracket.
     [[nodiscard]] std::uint32_t inside() const
     {
         return frames_.empty() ? 0 : frames_.back().base + 1;
     }
 
-    /// Of a comment above the line that begins with this token.
+    /// Returns the level for a comment above the line that begins with token `first`.
     [[nodiscard]] std::uint32_t before(std::uint32_t first) const;
 
 private:
     struct Frame {
         TokenKind opening{};
         std::uint32_t base = 0;       // level of the line that opened it
-        bool list = false;            // elements end with commas: no continuation
-        std::uint32_t flat_ifs = 0;   // `if` without a block so far
-        bool shared_do = false;       // the `do` of an `else` opens nothing of its own
-        bool branch = false;          // the braces of an `if`
-        bool list_head = false;       // a `match`, `struct`, … whose body comes next
-        bool match_head = false;      // it is a `match`, which may begin with a literal
-        std::uint32_t head_level = 0; // of the statement that began either
+        bool list = false;            // a trailing comma does not continue the line
+        std::uint32_t flat_ifs = 0;   // the number of `if`s that have no block yet
+        bool shared_do = false;       // the next `do` belongs to an `else` and opens no block
+        bool branch = false;          // these are the braces of an `if`
+        bool list_head = false;       // the body of a `match`, `struct`, … comes next
+        bool match_head = false;      // that head is a `match`, whose value may be a literal
+        std::uint32_t head_level = 0; // level of the statement that began that head
     };
 
     [[nodiscard]] TokenKind kind(std::uint32_t token) const { return list_.kinds[token]; }
@@ -53,7 +53,7 @@ private:
     [[nodiscard]] bool leaves_statement_open(std::uint32_t last) const;
     [[nodiscard]] bool begins_operator(std::uint32_t first) const;
     [[nodiscard]] bool arm(std::uint32_t first) const;
-    /// The line begins with the body of an arm.
+    /// Returns whether the line begins with the body of an arm.
     [[nodiscard]] bool after_arrow(std::uint32_t first) const;
     [[nodiscard]] bool operand_expected(std::uint32_t token) const;
     [[nodiscard]] bool is_value(std::uint32_t token) const;
@@ -69,10 +69,10 @@ private:
     std::vector<std::uint32_t> shared_ends_;
     std::vector<Frame> frames_;
     Frame file_;
-    std::uint32_t line_level_ = 0; // of the line that began the current statement
-    bool head_statement_ = false;  // it began with `if`, `while`, …
-    bool head_open_ = false;       // a declaration whose body comes next
-    bool branch_closed_ = false;   // by the last token that closed anything
+    std::uint32_t line_level_ = 0; // level of the line that began the current statement
+    bool head_statement_ = false;  // that statement began with `if`, `while`, …
+    bool head_open_ = false;       // the body of a declaration comes next
+    bool branch_closed_ = false;   // the latest closer ended the braces of an `if`
 };
 
 } // namespace janus::syntax

@@ -33,7 +33,7 @@ bool Spacing::first_on_line(std::uint32_t token) const
     return list_.first_on_line(token);
 }
 
-// A token after which an operator is binary.
+// Returns whether the token ends an operand, so that an operator after it is binary.
 bool Spacing::ends_operand(std::uint32_t token) const
 {
     switch (kind(token)) {
@@ -82,7 +82,7 @@ void Spacing::classify()
     }
 }
 
-// A dot of `{.core.}`; that of `{.Low => 1}` begins a pattern.
+// Returns whether the dot delimits a directive such as `{.core.}`. In `{.Low => 1}` it does not.
 bool Spacing::bounds_directive(std::uint32_t token) const
 {
     auto const partner_of = [&](std::uint32_t brace) { return list_.tokens[brace].partner; };
@@ -95,7 +95,7 @@ bool Spacing::bounds_directive(std::uint32_t token) const
     return before || after;
 }
 
-// `func f[T: Show]`: the colons are those of declarations, not of slices.
+// Detects the `[` of `func f[T: Show]`, inside which colons introduce bounds instead of slices.
 bool Spacing::generics(std::uint32_t token) const
 {
     if (kind(token) != T::square_open || token < 1) {
@@ -126,7 +126,7 @@ bool Spacing::generics(std::uint32_t token) const
     }
 }
 
-// `func Type.method[T: Show]`.
+// Detects the `[` of `func Type.method[T: Show]`.
 bool Spacing::declares_method(std::uint32_t token) const
 {
     while (token > 1 && is_word(kind(token - 1)) && kind(token - 2) == T::dot) {
@@ -135,7 +135,7 @@ bool Spacing::declares_method(std::uint32_t token) const
     return token > 1 && (kind(token - 2) == T::keyword_func || kind(token - 2) == T::keyword_fn);
 }
 
-// `|x, y|` against `a | b` against the bar that begins an arm.
+// Distinguishes closure parameters `|x, y|` from the operator `a | b` and from the `|` of an arm.
 void Spacing::classify_bar(std::uint32_t token)
 {
     if (roles_[token] != Role::other) {
@@ -160,7 +160,7 @@ void Spacing::classify_bar(std::uint32_t token)
     roles_[token] = Role::infix;
 }
 
-// `match x { | 1 => …`: the first arm stands on the line of its `match`.
+// Detects the `|` in `match x { | 1 => …`, where the first arm is on the line of its `match`.
 bool Spacing::follows_match(std::uint32_t token) const
 {
     if (token == 0 || kind(token - 1) != T::brace_open) {
@@ -177,7 +177,7 @@ bool Spacing::follows_match(std::uint32_t token) const
     return false;
 }
 
-// `nursery(limit: 2) |n| do`: a binary `|` never stands before a block.
+// Detects `|n|` in `nursery(limit: 2) |n| do`. A binary `|` is never followed by a block.
 bool Spacing::encloses_block_parameter(std::uint32_t token) const
 {
     return token + 3 < list_.size() && is_name(kind(token + 1)) && kind(token + 2) == T::bar &&
@@ -205,7 +205,7 @@ bool Spacing::arm_line(std::uint32_t token) const
     return false;
 }
 
-// The name of an annotation: `@persist`, `@net.raw`.
+// Returns whether the token is part of an annotation's name, such as `@persist` or `@net.raw`.
 bool Spacing::in_annotation(std::uint32_t name) const
 {
     while (name > 1 && kind(name - 1) == T::dot) {
@@ -228,7 +228,7 @@ void Spacing::classify_operator(std::uint32_t token)
     case T::star_star:
         roles_[token] = operand ? Role::infix : Role::prefix;
         return;
-    case T::question_question: // of a value, or of the type `??T`
+    case T::question_question: // the binary operator, or the type `??T`
         roles_[token] = operand || continues ? Role::infix : Role::prefix;
         return;
     case T::star:
@@ -281,7 +281,7 @@ void Spacing::classify_operator(std::uint32_t token)
     }
 }
 
-// `Map<K, List<V>>`: only what types are made of, up to the matching `>`.
+// Marks the angle brackets of `Map<K, List<V>>`, provided that they enclose only tokens of types.
 void Spacing::classify_type_arguments(std::uint32_t token)
 {
     if (token == 0 || list_.spaced(token) || list_.spaced(token + 1) || !is_name(kind(token - 1))) {
@@ -308,7 +308,7 @@ void Spacing::classify_type_arguments(std::uint32_t token)
     }
 }
 
-// Two tokens that stood apart and might read as one if they touched.
+// Returns whether removing the space before the token could merge two operators into one.
 bool Spacing::might_fuse(std::uint32_t token) const
 {
     auto const before = kind(token - 1);
@@ -316,7 +316,8 @@ bool Spacing::might_fuse(std::uint32_t token) const
     return list_.spaced(token) && is_operator(before) && is_operator(here);
 }
 
-// Where a space, or none, may mean something: before an opening bracket after an operand.
+// Returns whether the space before the token may be significant, as it is between an operand and an
+// opening bracket.
 bool Spacing::keeps_original_spacing(std::uint32_t token) const
 {
     auto const before = kind(token - 1);
@@ -381,7 +382,7 @@ bool Spacing::space_before(std::uint32_t token) const
         return here == T::colon && before == T::colon && last != Role::slice_colon;
     }
     if (before == T::colon) {
-        // `strategy: :one_for_one`: the second colon belongs to the name.
+        // In `strategy: :one_for_one`, the second colon belongs to the name.
         return token < 2 || kind(token - 2) != T::colon;
     }
     if (might_fuse(token)) {

@@ -7,14 +7,13 @@
 
 namespace janus::syntax {
 
-/// Decides where spaces go within a line. Works on tokens alone; where a space carries meaning
-/// (`P {` against `P{`, `>>` against `> >`) the author's choice stands. Read-only after
-/// construction.
+/// Decides where spaces go within a line, using only the tokens. Where a space changes the meaning,
+/// as in `P {` versus `P{` or `>>` versus `> >`, the original spacing is kept.
 class Spacing {
 public:
     explicit Spacing(TokenList const& list);
 
-    /// Whether a space stands between the token and the one before it on the same line.
+    /// Returns whether a space separates the token from the previous token on its line.
     [[nodiscard]] bool space_before(std::uint32_t token) const;
 
 private:
@@ -24,7 +23,7 @@ private:
         infix,       // a space on both sides
         tight,       // no space on either side: `a..b`
         bar_open,    // `|` before closure parameters
-        bar_close,   // `|` after them
+        bar_close,   // `|` after closure parameters
         type_close,  // the `>` of `List<T>`
         slice_colon, // `a[1:2]`
         directive,   // the dots of `{.name.}`

@@ -22,7 +22,7 @@ struct expect_child {
     static constexpr char const* text = "a child, an option or a function";
 };
 
-/// The opener of a block, on this line or the next.
+/// Returns whether a block opens `offset` tokens ahead, or on the next line after that.
 inline bool opener_at(TokenInput const& in, std::uint32_t offset)
 {
     return syntax::opens_block(in.kind(in.kind(offset) == T::newline ? offset + 1 : offset));
@@ -130,8 +130,8 @@ inline bool member_begins(TokenInput const& in, std::uint32_t index)
 }
 struct actor_recovery : member_recovery<member_begins> {};
 
-/// The members of an actor up to its end. The `end` of a `receive` may close the actor too
-/// (`shared_end`), so behind a `receive` whatever is no member ends the actor quietly.
+/// The members of an actor. The `end` of a `receive` may also close the actor (`shared_end`), so
+/// after a `receive`, anything that is not a member ends the actor without an error.
 struct actor_members {
     using member_or_error =
         recovering<K::error_member, actor_recovery, need<expect_member, actor_member>,
@@ -173,7 +173,7 @@ private:
         return in.kind() == T::keyword_end || in.kind() == T::brace_close ||
                in.kind() == T::end_of_file;
     }
-    /// A declaration that cannot be a member: the actor's `end` is missing before it.
+    /// Detects a declaration that cannot be a member, which means the actor's `end` is missing.
     static bool foreign(TokenInput const& in)
     {
         switch (in.kind()) {
@@ -209,7 +209,7 @@ struct actor_declaration
 struct option_value : sor<seq<tok<T::colon>, any_name>, head_expression> {};
 struct option
     : node<K::option, any_name, tok<T::colon>, nl, need<expect_expression, option_value>> {};
-/// `max_restarts 5`, `strategy = one_for_one`: the name of an option and what it shall be.
+/// Reports an option that lacks its colon, such as `max_restarts 5` or `strategy = one_for_one`.
 struct option_without_colon {
     using rule_t = option_without_colon;
     using subs_t = pegtl::empty_list;
@@ -240,7 +240,7 @@ struct supervisor_member
     : sor<seq<check<child_ahead>, child>, option,
           node<K::declaration, star<annotation>, opt<visibility>, async_function>,
           option_without_colon> {};
-/// Every line is a member.
+/// Resumes at the next line, because every line of a supervisor is a member.
 struct supervisor_recovery : member_recovery<field_begins> {};
 inline bool after_supervisor_member(TokenInput const& in)
 {

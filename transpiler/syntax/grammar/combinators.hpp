@@ -2,8 +2,8 @@
 
 #include "syntax/grammar/layout.hpp"
 
-/// The building blocks of the grammar beside PEGTL's own: terminals over token kinds, rules
-/// that leave a record, and points of no return with their message.
+/// The building blocks that the grammar needs in addition to PEGTL's: terminals over token kinds,
+/// rules that produce a record, and rules that raise an error instead of backtracking.
 namespace janus::grammar {
 
 using pegtl::at;
@@ -43,19 +43,19 @@ template <bool (*Test)(TokenKind)> struct tok_if {
     }
 };
 
-/// Nothing, if `Test` holds for the input as it stands.
+/// Succeeds without consuming input if `Test` holds at the current position.
 template <bool (*Test)(TokenInput const&)> struct check {
     using rule_t = check;
     using subs_t = pegtl::empty_list;
     [[nodiscard]] static bool match(TokenInput& in) { return Test(in); }
 };
 
-/// A sequence that leaves a record.
+/// A sequence that produces a record (see syntax/node.hpp) when it matches.
 template <NodeKind Kind, class... Rules> struct node : seq<Rules...> {
     static constexpr NodeKind node_kind = Kind;
 };
 
-/// Matches, or raises: a point of no return. `Message` has `code` and `text`.
+/// Matches `Rules`, or throws a SyntaxError with the `code` and `text` of `Message`.
 template <class Message, class... Rules> struct need {
     using rule_t = need;
     using subs_t = pegtl::type_list<Rules...>;
@@ -82,8 +82,8 @@ private:
     }
 };
 
-/// `Open Body Close`. Once opened and its body read, the closer must follow; if it does not,
-/// the opening is to blame, unless the bracket is closed further on.
+/// Matches `Open Body Close`. A missing closer is an error. It is reported at the opener, unless
+/// the bracket is closed further on.
 template <class Open, class Body, class Close> struct enclosed {
     using rule_t = enclosed;
     using subs_t = pegtl::type_list<Open, Body, Close>;
@@ -146,8 +146,8 @@ template <class... Rules> struct nested {
     }
 };
 
-/// A rule that may fail with an error: then `Recovery::skip(in)` moves past the damage and an
-/// error record takes the place of what could not be read.
+/// Matches `Rules` with error recovery. After a SyntaxError, `Recovery::skip(in)` skips the invalid
+/// tokens, and a record of kind `Kind` takes their place.
 template <NodeKind Kind, class Recovery, class... Rules> struct recovering {
     using rule_t = recovering;
     using subs_t = pegtl::type_list<Rules...>;
@@ -175,7 +175,7 @@ template <NodeKind Kind, class Recovery, class... Rules> struct recovering {
     }
 };
 
-/// Reads `Rules` under another meaning of commas.
+/// Matches `Rules` with commas interpreted according to `Meaning`.
 template <Commas Meaning, class... Rules> struct with_commas {
     using rule_t = with_commas;
     using subs_t = pegtl::type_list<Rules...>;
@@ -195,7 +195,7 @@ template <Commas Meaning, class... Rules> struct with_commas {
     }
 };
 
-/// Stands for an opening that is missing where the line ends: complains and goes on.
+/// Replaces an opener that is missing at the end of a line. It records an error and succeeds.
 template <class Message, bool (*Test)(TokenInput const&)> struct missing_opening {
     using rule_t = missing_opening;
     using subs_t = pegtl::empty_list;
@@ -209,7 +209,7 @@ template <class Message, bool (*Test)(TokenInput const&)> struct missing_opening
     }
 };
 
-// Frequent terminals. Line breaks come as at most one token in a row.
+// Common terminals. The lexer merges consecutive line breaks into one token.
 using nl = opt<tok<T::newline>>;
 struct sep : tok<T::newline, T::semicolon> {};
 struct seps : star<sep> {};
@@ -225,7 +225,7 @@ template <class Rule> using comma_list = seq<Rule, star<comma, Rule>>;
 }
 struct no_space : check<next_not_spaced> {};
 
-/// Names that leave a record. `name`: no keyword; `any_name`: keywords too, as after a dot.
+/// Names that produce a record. Only `any_name` accepts keywords, as is needed after a dot.
 struct name : node<K::name, name_token> {};
 struct any_name : node<K::name, word_token> {};
 

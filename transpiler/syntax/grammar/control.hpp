@@ -2,7 +2,7 @@
 
 #include "syntax/grammar/items.hpp"
 
-/// How PEGTL runs the grammar: rules with a `node_kind` leave a record when they succeed.
+/// The PEGTL control class, which produces a record whenever a rule with a `node_kind` succeeds.
 namespace janus::grammar {
 
 /// The grammar has no actions and throws its own errors, so this control calls the rules directly.

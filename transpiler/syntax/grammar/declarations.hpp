@@ -2,8 +2,8 @@
 
 #include "syntax/grammar/statements.hpp"
 
-/// Declarations other than actors and supervisors. After the word and the name of a
-/// declaration there is no way back: what follows must fit, or is reported where it does not.
+/// Declarations other than actors and supervisors. Once the keyword and the name of a declaration
+/// have matched, the parser does not backtrack, and reports any mismatch as an error.
 namespace janus::grammar {
 
 struct expect_parameters {
@@ -139,8 +139,8 @@ inline bool function_end_ahead(TokenInput const& in)
 {
     return function_body_ahead(in) || statement_end_ahead(in) || next_function_ahead(in);
 }
-/// The line ends without `do`, but an indented body follows. Another function is none: the first
-/// signature of a trait may stand behind its brace.
+/// Returns whether the line ends without `do` although an indented body follows. An indented
+/// function does not count, because the first signature of a trait may share the line of its brace.
 inline bool body_line_ahead(TokenInput const& in)
 {
     auto const next = in.kind_at(in.after_newline());
@@ -150,7 +150,7 @@ inline bool body_line_ahead(TokenInput const& in)
 struct body_without_do
     : node<K::block, enclosed<missing_opening<expect_function_body, body_line_ahead>, statements,
                               keyword_end>> {};
-/// With or without a body; the builder knows where a signature may stand alone.
+/// A function with or without a body. The builder checks whether the body may be omitted.
 struct function_declaration
     : node<K::function, function_head,
            recovering<K::error_head, head_recovery, function_signature, star<function_clause>,
@@ -241,7 +241,7 @@ struct union_declaration : node<K::variants, tok<T::keyword_union>, need<expect_
                                 opt<generics>, need_variants> {};
 struct message_declaration
     : node<K::variants, tok<T::word_message>, name, opt<generics>, need_variants> {};
-/// `error e` and `flags x` may be commands, so these commit only at the brace.
+/// `error e` and `flags x` may be command calls, so this rule can backtrack until the body opens.
 struct error_declaration
     : node<K::variants, tok<T::word_error, T::word_flags>, name, opt<generics>, variants_body> {};
 
@@ -304,7 +304,7 @@ struct declaration_core
               alias_declaration, actor_declaration, supervisor_declaration, extern_declaration,
               test_declaration, namespace_declaration>> {};
 
-/// Behind `@…` or `pub` the builder reports what is no declaration.
+/// Returns whether an annotation, a directive, `pub` or `export` comes next.
 inline bool modified_declaration_ahead(TokenInput const& in)
 {
     return in.kind() == T::at || directive_ahead(in) || in.kind() == T::keyword_pub ||
@@ -313,7 +313,7 @@ inline bool modified_declaration_ahead(TokenInput const& in)
 struct modified_declaration
     : seq<check<modified_declaration_ahead>, star<annotation>, opt<visibility>, declaration_core> {
 };
-/// `pub const limit = 3`; the builder reports other statements.
+/// A public binding such as `pub const limit = 3`. The builder rejects other statements here.
 struct exported_binding
     : seq<tok<T::word_export>, at<tok<T::keyword_let, T::keyword_const, T::keyword_var>>> {};
 struct public_statement

@@ -3,10 +3,11 @@
 #include "syntax/grammar/lookahead.hpp"
 #include "syntax/grammar/patterns.hpp"
 
-/// Expressions: operands with prefixes, suffixes and tails, and the operators between them,
-/// as one flat list in an `expression` record. The builder applies the precedence table; here
-/// every level would cost a stack frame. `Head` is the position right before a block (after
-/// `if`, `while`, `in`, …), where struct literals and trailing blocks need parentheses.
+/// Expressions. An `expression` record is a flat list of operands, with their prefixes, suffixes
+/// and tails (such as `catch` and `as`), and the operators between them. The builder applies
+/// precedence, because a rule for each level would cost a stack frame. `Head` is true directly
+/// before a block (after `if`, `while`, `in`, …), where struct literals and trailing blocks need
+/// parentheses.
 namespace janus::grammar {
 
 struct expect_expression {
@@ -23,7 +24,7 @@ struct return_type;
 
 // ---------- operators ----------
 
-/// `or do`, `or |e|` and `or { |e|` handle an error; they are no operators.
+/// Returns whether the `or` at `index` begins an error handler (`or do`, `or |e|` or `or { |e|`).
 inline bool or_handler_at(TokenInput const& in, std::uint32_t index)
 {
     ++index;
@@ -35,8 +36,8 @@ inline bool or_handler_at(TokenInput const& in, std::uint32_t index)
            (kind == T::brace_open && block_parameters_at(in, index));
 }
 
-/// How many tokens the binary operator at `index` has; 0 if there is none. After a line break
-/// only some operators go on with the expression.
+/// Returns the number of tokens in the binary operator at `index`, or 0 if there is none. After a
+/// line break, only some operators continue the expression.
 inline std::uint32_t operator_size(TokenInput const& in, std::uint32_t index, bool after_break)
 {
     switch (in.kind_at(index)) {
@@ -100,14 +101,15 @@ struct binary_operator : node<K::binary_operator, binary_operator_tokens> {};
 struct range_operator
     : node<K::range_operator, tok<T::dot_dot, T::dot_dot_less, T::dot_dot_equal>> {};
 
-/// An operator that may also end something else (`f(Vec<i32>)`, `|n|`): no operand, no error.
+/// Returns whether the operator may also end another construct, as in `f(Vec<i32>)` or `|n|`. A
+/// missing operand after such an operator is not an error.
 inline bool operand_may_miss(TokenKind kind)
 {
     return kind == T::less || kind == T::greater || kind == T::bar || kind == T::ampersand ||
            kind == T::star;
 }
 
-/// The operand after a binary operator; its absence is usually an error worth naming.
+/// The operand after a binary operator. Its absence is an error unless `operand_may_miss` holds.
 template <bool Head> struct right_operand {
     using rule_t = right_operand;
     using subs_t = pegtl::type_list<operand<Head>>;
@@ -172,7 +174,7 @@ inline bool argument_end_ahead(TokenInput const& in)
 }
 struct argument_end : check<argument_end_ahead> {};
 
-/// `(String, ?i64)`, `([]u8, bool)`: no tuple of values has these tokens in these places.
+/// Detects tuple types that cannot be tuples of values, such as `(String, ?i64)` or `([]u8, bool)`.
 inline bool tuple_type_ahead(TokenInput const& in)
 {
     constexpr std::uint32_t max_lookahead = 64;
@@ -191,8 +193,8 @@ inline bool tuple_type_ahead(TokenInput const& in)
     return false;
 }
 
-/// An expression if it is all there is up to the next comma or bracket, else a type.
-/// Long expressions are not read twice: what follows them is reported by the list around.
+/// Matches an expression if it extends to the next comma or bracket, and a type otherwise. A long
+/// expression is never parsed again as a type; the enclosing list reports whatever follows it.
 struct value_or_type {
     using rule_t = value_or_type;
     using subs_t = pegtl::type_list<expression, type>;
@@ -306,7 +308,7 @@ struct trailing_closure
     : node<K::trailing_block, sor<seq<check<closure_brace_ahead>, closure_brace>,
                                   seq<check<closure_do_ahead>, closure_do>>> {};
 
-/// Most operands have no suffix; one look saves trying them all.
+/// Checks one token to avoid trying every suffix rule, because most operands have no suffix.
 inline bool suffix_ahead(TokenInput const& in)
 {
     switch (in.kind()) {
@@ -406,7 +408,8 @@ struct prefix_operator
                                    seq<tok<T::ampersand>, opt<tok<T::word_mut>>>,
                                    seq<check<comptime_ahead>, tok<T::word_comptime>>>> {};
 
-/// A comma goes on with `spawn X, a` or `print a, b` unless a list or the next arm owns it.
+/// Returns whether a comma continues `spawn X, a` or `print a, b`, instead of separating the
+/// elements of a list or two arms.
 inline bool free_comma_ahead(TokenInput const& in)
 {
     if (in.commas() == Commas::in_list) {
@@ -432,7 +435,7 @@ struct spawn
                          seq<tok<T::keyword_async>, not_at<tok<T::keyword_func, T::keyword_fn>>,
                              spawn_body>>> {};
 
-/// `try`, `await` and `not` can be nothing but the beginning of an operand.
+/// `try`, `await` and `not` always begin an operand, so a missing operand after them is an error.
 struct prefix_word
     : node<K::prefix_operator, tok<T::keyword_try, T::keyword_await, T::keyword_not>> {};
 template <bool Head>

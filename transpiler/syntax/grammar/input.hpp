@@ -14,7 +14,7 @@ using syntax::SyntaxError;
 using syntax::TokenKind;
 using syntax::TokenList;
 
-/// The owner of a comma: nobody yet, the list around, or the arm before it.
+/// What a comma separates here: only command arguments, the elements of a list, or possibly arms.
 enum class Commas : std::uint8_t { free, in_list, in_arm };
 
 /// The grammar's input: the token kinds of one file. It is also the state of the parse.
@@ -32,13 +32,13 @@ public:
     }
 
     [[nodiscard]] TokenKind kind() const { return kinds_[cursor_.token]; }
-    /// The kind `ahead` tokens further on; `end_of_file` past the end.
+    /// Returns the kind `ahead` tokens further on, or `end_of_file` past the end.
     [[nodiscard]] TokenKind kind(std::uint32_t ahead) const { return kind_at(token() + ahead); }
     [[nodiscard]] TokenKind kind_at(std::uint32_t index) const
     {
         return index < list_.size() ? kinds_[index] : TokenKind::end_of_file;
     }
-    /// The next token that is not a line break.
+    /// Returns the index of the next token that is not a line break.
     [[nodiscard]] std::uint32_t after_newline() const
     {
         return kind() == TokenKind::newline ? cursor_.token + 1 : cursor_.token;
@@ -68,14 +68,14 @@ public:
     }
     void drop_node(std::uint32_t node) { cursor_.node = node; }
 
-    /// The records so far, to be read between top-level items.
+    /// Returns the records so far. They are complete only between top-level items.
     [[nodiscard]] std::vector<Node> const& nodes() const { return nodes_; }
     void forget_nodes() { cursor_.node = 0; }
 
-    /// Errors in the order in which they were met; each place complains once.
+    /// Records an error, unless there already is one for the same token or opener.
     void record(SyntaxError const& error);
     [[nodiscard]] std::vector<SyntaxError>& errors() { return errors_; }
-    /// The tokens that recovery skipped, from `first` to where the input stands now.
+    /// Records that error recovery skipped the tokens from `first` to the current position.
     void note_skipped(std::uint32_t first, bool member = false)
     {
         skipped_.push_back({first, token(), member});
@@ -83,13 +83,14 @@ public:
     [[nodiscard]] std::vector<syntax::SkippedTokens> const& skipped() const { return skipped_; }
 
     [[nodiscard]] std::uint32_t& depth() { return depth_; }
-    /// How far an operand was looked for in vain: better than where the parser gave up.
+    /// Records where an operand was missing. The furthest such position is a better location for an
+    /// error than the position to which the parser backtracked.
     void note_missing_operand(std::uint32_t token)
     {
         missing_operand_ = token > missing_operand_ ? token : missing_operand_;
     }
     [[nodiscard]] std::uint32_t missing_operand() const { return missing_operand_; }
-    /// The latest opening whose closer stands left of it: where an `end` is likely missing.
+    /// The latest opener whose closer is indented less than it, and whose `end` is likely missing.
     [[nodiscard]] std::uint32_t& misplaced_opening() { return misplaced_opening_; }
     /// True while the members of an actor with a `receive` are read.
     [[nodiscard]] bool& receive_seen() { return receive_seen_; }
@@ -119,7 +120,7 @@ private:
 
 inline void TokenInput::record(SyntaxError const& error)
 {
-    // Only the latest can be about the same place: reading goes forward.
+    // Only the latest errors can concern the same token, because parsing moves forward.
     auto const begin = errors_.size() > 8 ? errors_.end() - 8 : errors_.begin();
     for (auto at = begin; at != errors_.end(); ++at) {
         auto const& earlier = *at;

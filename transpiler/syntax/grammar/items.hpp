@@ -64,7 +64,7 @@ inline bool special_item_ahead(TokenInput const& in)
         return false;
     }
 }
-/// After a closing `end` or `}` the next item may follow at once.
+/// Returns whether an item may end here. After `end` or `}`, no separator is needed.
 inline bool item_end_ahead(TokenInput const& in)
 {
     if (statement_end_ahead(in) || in.token() == 0) {
@@ -112,9 +112,9 @@ struct item
                  need<expect_statement_end, check<item_end_ahead>>> {};
 struct items : star<not_at<tok<T::brace_close, T::end_of_file>>, item, seps> {};
 
-/// One item with the separators before it; false at the end of the file.
+/// One item with the separators before it. This rule fails at the end of the file.
 struct next_item : seq<seps, not_at<tok<T::end_of_file>>, item> {};
-/// The whole file, for the check that the grammar makes progress.
+/// The whole file. This rule exists only for the check that the grammar always makes progress.
 struct unit : seq<seps, star<item, seps>, tok<T::end_of_file>> {};
 
 } // namespace janus::grammar

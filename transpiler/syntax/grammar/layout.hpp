@@ -2,8 +2,8 @@
 
 #include "syntax/grammar/input.hpp"
 
-/// Indentation and line breaks as hints about where things begin. Used only to place errors and to
-/// go on after them: the parse of a correct program never depends on its indentation.
+/// Helpers that use indentation and line breaks to locate errors and to recover from them. The
+/// parse of a correct program never depends on its indentation.
 namespace janus::grammar {
 
 using T = TokenKind;
@@ -39,7 +39,7 @@ inline bool declaration_word(TokenKind kind)
     }
 }
 
-/// A line that begins a declaration: its word and then a name, a string or another such word.
+/// Returns whether a declaration begins at `index`: its keyword, followed by a word or a string.
 inline bool declaration_at(TokenInput const& in, std::uint32_t index)
 {
     if (!declaration_word(in.kind_at(index))) {
@@ -49,8 +49,8 @@ inline bool declaration_at(TokenInput const& in, std::uint32_t index)
     return syntax::is_word(next) || next == T::string;
 }
 
-/// A line that begins with a declaration that is no member of anything: what is open around
-/// it was never closed.
+/// Returns whether the line begins with a declaration that cannot be a member. That means that the
+/// enclosing block was never closed.
 inline bool foreign_declaration_ahead(TokenInput const& in)
 {
     switch (in.kind()) {
@@ -65,7 +65,7 @@ inline bool foreign_declaration_ahead(TokenInput const& in)
     }
 }
 
-/// The width of the white space that begins the line of a token.
+/// Returns the number of spaces and tabs at the start of the token's line.
 inline std::uint32_t indentation(TokenInput const& in, std::uint32_t token)
 {
     auto const text = in.text();
@@ -79,7 +79,7 @@ inline std::uint32_t indentation(TokenInput const& in, std::uint32_t token)
     return static_cast<std::uint32_t>(at - line);
 }
 
-/// At the end of a head line without `do`, and the next line is indented like its body.
+/// Returns whether the line ends here and the next line is indented more, like a body.
 inline bool indented_line_ahead(TokenInput const& in)
 {
     return in.kind() == T::newline && in.token() > 0 &&

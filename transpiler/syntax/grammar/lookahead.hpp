@@ -2,18 +2,18 @@
 
 #include "syntax/grammar/combinators.hpp"
 
-/// Decisions the grammar takes by looking at tokens instead of trying a rule. They make the
-/// grammar linear: nothing that may hold statements is ever parsed twice.
+/// Predicates that look ahead at tokens instead of trying a rule. They keep parsing linear, because
+/// no construct that may contain statements is ever parsed twice.
 namespace janus::grammar {
 
-/// The index after the bracket that opens at `index`, or `index + 1` if it is never closed.
+/// Returns the index after the bracket that matches `index`, or `index + 1` if there is none.
 inline std::uint32_t past_bracket(TokenInput const& in, std::uint32_t index)
 {
     auto const partner = in.partner(index);
     return partner == no_token || partner < index ? index + 1 : partner + 1;
 }
 
-/// On the line of `index`, outside brackets, comes an arrow: `=>`, or `arrow`.
+/// Returns whether `=>` or `arrow` follows on the line of `index`, outside of brackets.
 inline bool arm_with(TokenInput const& in, std::uint32_t index, TokenKind arrow)
 {
     if (in.kind_at(index) == T::fat_arrow) {
@@ -52,13 +52,13 @@ inline bool arm_with(TokenInput const& in, std::uint32_t index, TokenKind arrow)
     }
 }
 
-/// `index` begins a match or receive arm.
+/// Returns whether a `match` arm or a `receive` arm begins at `index`.
 inline bool arm_at(TokenInput const& in, std::uint32_t index)
 {
     return arm_with(in, index, T::arrow);
 }
 
-/// A line that begins with `|` and is an arm, not a closure: an `end` is missing before it.
+/// Returns whether the line is an arm that begins with `|`, so an `end` is missing before it.
 inline bool bar_arm_ahead(TokenInput const& in)
 {
     return in.kind() == T::bar && in.list().first_on_line(in.token()) && arm_at(in, in.token() + 1);
@@ -81,7 +81,7 @@ inline bool label_ahead(TokenInput const& in)
     return label_at(in, in.token());
 }
 
-/// At a `{` that holds `key: value` pairs or `..base`: a table, not a block.
+/// Returns whether the next `{` opens a table (`key: value` or `..base`) rather than a block.
 inline bool table_ahead(TokenInput const& in)
 {
     if (in.kind() != T::brace_open) {
@@ -99,7 +99,7 @@ inline bool table_ahead(TokenInput const& in)
     return key && in.kind_at(index + 1) == T::colon && !label_at(in, index);
 }
 
-/// At a `{` that opens a block with parameters: `{ |x| …`.
+/// Returns whether the `{` at `index` opens a block with parameters, as in `{ |x| …`.
 inline bool block_parameters_at(TokenInput const& in, std::uint32_t index)
 {
     ++index;
@@ -125,7 +125,7 @@ inline std::uint32_t past_members(TokenInput const& in, std::uint32_t index)
     return index;
 }
 
-/// `{ x: 1`, which no block begins with but one of a labelled loop.
+/// Detects `{ x: 1`. A block cannot begin like this, except with a labelled loop.
 inline bool named_field_at(TokenInput const& in, std::uint32_t brace)
 {
     std::uint32_t const first = brace + (in.kind_at(brace + 1) == T::newline ? 2 : 1);
@@ -133,8 +133,9 @@ inline bool named_field_at(TokenInput const& in, std::uint32_t brace)
            !label_at(in, first);
 }
 
-/// After a name: `{` follows after `.name`s and at most one `[…]`. In head position the brace
-/// must touch what stands before it, unless a named field is behind it.
+/// Returns whether the name just parsed begins a struct literal: `{` follows after any `.name`s and
+/// at most one `[…]`. Directly before a block (`head`), the brace counts only if no space precedes
+/// it or a named field follows it.
 inline bool literal_ahead(TokenInput const& in, bool head)
 {
     auto index = past_members(in, in.token());
@@ -146,7 +147,7 @@ inline bool literal_ahead(TokenInput const& in, bool head)
            !block_parameters_at(in, index);
 }
 
-/// A name path followed on its line by a literal or a name: `print "x"`.
+/// Detects a command call such as `print "x"`: a path, followed by a literal or a name.
 inline bool command_ahead(TokenInput const& in)
 {
     if (!syntax::is_name(in.kind()) || in.kind() == T::word_comptime) {
@@ -158,8 +159,8 @@ inline bool command_ahead(TokenInput const& in)
            (syntax::is_name(kind) && kind != T::word_as && kind != T::word_then);
 }
 
-/// After a line break: `.name` continues the expression unless it begins an arm or, with named
-/// fields, is a value of its own.
+/// Returns whether a `.name` on the next line continues the expression. It does not if it begins an
+/// arm, or a literal with named fields.
 inline bool chain_ahead(TokenInput const& in)
 {
     if (in.kind() != T::newline) {
@@ -170,7 +171,7 @@ inline bool chain_ahead(TokenInput const& in)
     return next == T::question_dot || (next == T::dot && !value && !arm_at(in, in.token() + 1));
 }
 
-/// The end of a list of statements.
+/// Returns whether a list of statements ends here.
 inline bool block_end_ahead(TokenInput const& in)
 {
     switch (in.kind()) {

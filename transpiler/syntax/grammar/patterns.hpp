@@ -2,7 +2,8 @@
 
 #include "syntax/grammar/types.hpp"
 
-/// Patterns. They never raise: several constructs try a pattern first and are something else.
+/// Patterns. These rules never raise a syntax error, because several constructs try a pattern first
+/// and then backtrack.
 namespace janus::grammar {
 
 struct expect_pattern {
@@ -68,7 +69,7 @@ struct pattern_item
                  node<K::pattern_bits, tok<T::less_less>, pattern_bits_part,
                       star<tok<T::comma>, pattern_bits_part>, shift_right>>> {};
 struct pattern : node<K::pattern, pattern_item, star<nl, tok<T::bar>, nl, pattern_item>> {};
-/// Without alternatives, as in `let` and closure parameters.
+/// A pattern without alternatives, as in `let` and closure parameters.
 struct single_pattern : node<K::pattern, pattern_item> {};
 
 } // namespace janus::grammar

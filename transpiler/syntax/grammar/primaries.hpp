@@ -50,7 +50,7 @@ inline bool opener_line_ahead(TokenInput const& in)
            (syntax::opens_block(in.kind(1)) || in.kind(1) == T::word_then);
 }
 struct opener_line : opt<check<opener_line_ahead>, nl> {};
-/// A body whose inside is no list of statements, or not that alone.
+/// A body in `do … end` or in braces whose content is not just a list of statements.
 template <class Inner>
 using do_or_braces =
     sor<enclosed<brace_begin, Inner, brace_end>, enclosed<do_open, Inner, keyword_end>>;
@@ -97,11 +97,11 @@ struct block_or_line_end : at<tok<T::keyword_do, T::brace_open, T::newline>> {};
 template <class... Rules>
 using loop_head =
     recovering<K::error_head, head_recovery, Rules..., need<expect_block, block_or_line_end>>;
-/// `do … end` or `{ … }` without parameters, where a table would begin with `{` too.
+/// Blocks without parameters, for positions where a `{` could also begin a table.
 struct do_block : node<K::block, enclosed<do_open, statements, keyword_end>> {};
 struct braces : node<K::block, not_at<check<table_ahead>>, not_at<check<closure_brace_ahead>>,
                      enclosed<brace_begin, statements, brace_end>> {};
-/// Behind a condition or `else` a block must stand; a closure may be the value of it.
+/// The braces after a condition or `else`. They always form a block, whose value may be a closure.
 struct branch_braces
     : node<K::block, not_at<check<table_ahead>>, enclosed<brace_begin, statements, brace_end>> {};
 struct arm_body
@@ -118,13 +118,13 @@ struct closure_do
     : node<K::closure, enclosed<do_open, seq<block_parameters, statements>, keyword_end>> {};
 struct closure_brace
     : node<K::closure, enclosed<brace_begin, seq<nl, block_parameters, statements>, brace_end>> {};
-/// `|x| sum += x` too.
+/// A closure such as `|x| x + 1`. Its body may also be an assignment, as in `|x| sum += x`.
 struct closure_bar
     : node<
           K::closure, at<tok<T::bar, T::bar_bar>>, block_parameters,
           sor<do_block, braces, seq<need_expression, opt<assign_operator, nl, need_right_value>>>> {
 };
-/// Without points of no return: `fn(i64) -> i64` among arguments is a type.
+/// This rule must be able to backtrack, because `fn(i64) -> i64` among arguments is a type.
 struct closure_func : node<K::closure, tok<T::keyword_func, T::keyword_fn>, closure_parameters,
                            opt<return_type>, block> {};
 
@@ -162,7 +162,8 @@ struct else_if : node<K::else_if, tok<T::keyword_else>, tok<T::keyword_if>, if_c
                       need<expect_branch, opener_line,
                            sor<seq<tok<T::keyword_do, T::word_then>, branch>,
                                seq<if_form, node<K::block, more_statements>>>>> {};
-/// Behind a closed branch. The chain is a list, not nested, so that it may be long.
+/// An `else if` after a branch that is already closed. The chain is parsed as a list rather than
+/// recursively, so that it may be long.
 struct else_if_closed;
 struct else_if_braces : node<K::else_if, nl, tok<T::keyword_else>, nl, tok<T::keyword_if>,
                              if_condition, need<expect_branch, opener_line, else_if_closed>> {};
@@ -330,13 +331,13 @@ struct table : node<K::table, bracketed<brace_open, table_entry, brace_close>> {
 // ---------- the rest ----------
 
 struct at_call : node<K::at_call, tok<T::at>, any_name, opt<call_arguments>> {};
-/// `return` with or without a value up to `End`, `fail` with one.
+/// `return` with a value unless `End` follows, or `fail` with a value.
 template <class End, class Value>
 using leave_function = sor<seq<tok<T::keyword_return>, opt<not_at<End>, Value>>,
                            seq<tok<T::keyword_fail>, need<expect_expression, Value>>>;
 struct diverge : node<K::jump, sor<leave_function<keyword_end, expression>,
                                    tok<T::keyword_break, T::keyword_continue>>> {};
-/// In front of a block: `for x in list ?? return do`.
+/// A jump directly before a block, as in `for x in list ?? return do`.
 struct diverge_in_head : node<K::jump, sor<leave_function<block_or_line_end, head_expression>,
                                            tok<T::keyword_break, T::keyword_continue>>> {};
 struct block_expression : node<K::block_expression, at<do_open>, block> {};

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-/// Where reading goes on after an error: at the end of the statement, at the next arm or
-/// member, or at the next declaration.
+/// Error recovery. After a syntax error, parsing resumes at the end of the statement, at the next
+/// arm or member, or at the next declaration.
 namespace janus::grammar {
 
-/// How an opening or closing word changes the number of open blocks.
+/// Returns how the token changes the number of open blocks: 1, 0 or -1.
 inline int block_change(TokenInput const& in, std::uint32_t index)
 {
     switch (in.kind_at(index)) {
@@ -35,10 +35,10 @@ inline int block_change(TokenInput const& in, std::uint32_t index)
     }
 }
 
-/// Whether the `else` stands in `let Some(v) = f() else return`, where it closes no branch.
+/// Detects the `else` of `let Some(v) = f() else return`, which does not end a branch.
 inline bool let_else_at(TokenInput const& in, std::uint32_t index)
 {
-    constexpr std::uint32_t max_line_tokens = 200; // else a line of nonsense would take for ever
+    constexpr std::uint32_t max_line_tokens = 200; // keeps parsing linear on very long lines
     for (auto const from = index; !in.list().first_on_line(index);) {
         if (from - --index > max_line_tokens)
             return false;
@@ -50,12 +50,12 @@ inline bool let_else_at(TokenInput const& in, std::uint32_t index)
     return in.kind_at(index) == T::keyword_let || in.kind_at(index) == T::keyword_var;
 }
 
-/// Moves from `index` to the end of its line, over brackets and blocks that open on the way.
-/// Stops before what closes a block that was open already.
+/// Returns the end of the line at `index`, skipping any brackets and blocks that open on it. Stops
+/// early at the closer of a block that was already open.
 inline std::uint32_t skip_statement(TokenInput const& in, std::uint32_t index)
 {
     int depth = 0;
-    bool inner_if = false; // of `x if a else b`, which this `else` belongs to
+    bool inner_if = false; // seen the `if` of `x if a else b`, which owns the next `else`
     auto const start = index;
     for (;; ++index) {
         auto const kind = in.kind_at(index);
@@ -92,8 +92,8 @@ inline std::uint32_t skip_statement(TokenInput const& in, std::uint32_t index)
     }
 }
 
-/// The start of the line's statement up to where the error was found may already hold open
-/// blocks, so skipping starts at the beginning unless the error is on a later line.
+/// Skips a statement with an error. Skipping begins at the start of the statement, because blocks
+/// may have been opened before the error. It continues from the error if that is on a later line.
 struct statement_recovery {
     static bool skip(TokenInput& in, SyntaxError const& error)
     {
@@ -109,7 +109,7 @@ struct statement_recovery {
                                                          : skip_statement(in, error.token);
         }
         if (index == start) {
-            // A stray closer: step over it, or nothing would ever move.
+            // Step over a stray closer, because the parser would otherwise make no progress.
             if (in.kind_at(index) == T::end_of_file || in.kind_at(index) == T::keyword_end ||
                 in.kind_at(index) == T::brace_close) {
                 return false;
@@ -124,7 +124,7 @@ struct statement_recovery {
     }
 };
 
-/// Within the head of a block: goes on at the `do` or `{` of the same line.
+/// Recovers from an error in the head of a block by resuming at the `do` or `{` on the same line.
 struct head_recovery {
     static bool skip(TokenInput& in, SyntaxError const& error)
     {
@@ -147,7 +147,7 @@ struct head_recovery {
     }
 };
 
-/// The token found instead begins a declaration: nothing is lost by going on there.
+/// Resumes at the unexpected token if it begins a declaration. Returns whether it does.
 inline bool resume_at_declaration(TokenInput& in, SyntaxError const& error)
 {
     bool const found = error.token > in.token() && in.list().first_on_line(error.token) &&
@@ -157,7 +157,7 @@ inline bool resume_at_declaration(TokenInput& in, SyntaxError const& error)
     return found;
 }
 
-/// Skips to the next arm, member or option: a line that begins one, or the end of the list.
+/// Skips to the next line that begins an arm, a member or an option, or to the end of the list.
 template <bool (*Begins)(TokenInput const&, std::uint32_t)> struct member_recovery {
     static bool skip(TokenInput& in, SyntaxError const& error)
     {
@@ -186,7 +186,7 @@ template <bool (*Begins)(TokenInput const&, std::uint32_t)> struct member_recove
     }
 };
 
-/// Skips to the comma behind the damage if that stands on the same line, else like `Lines`.
+/// Skips to the next comma after the error if it is on the same line. Otherwise uses `Lines`.
 template <class Lines> struct listed_recovery {
     static bool skip(TokenInput& in, SyntaxError const& error)
     {
@@ -200,7 +200,7 @@ template <class Lines> struct listed_recovery {
                 break;
             case T::comma:
                 if (index < error.token) {
-                    break; // within what was read
+                    break; // this comma precedes the error
                 }
                 if (index == start) {
                     return Lines::skip(in, error);

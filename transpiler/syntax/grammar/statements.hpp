@@ -3,8 +3,8 @@
 #include "syntax/grammar/primaries.hpp"
 #include "syntax/grammar/recovery.hpp"
 
-/// Statements and lists of them. A damaged statement becomes an `error_statement`; the next
-/// one is read as if nothing had happened.
+/// Statements and lists of statements. A statement with a syntax error becomes an
+/// `error_statement`, and parsing continues with the next statement.
 namespace janus::grammar {
 
 struct expect_statement_end {
@@ -159,12 +159,12 @@ inline bool yield_ahead(TokenInput const& in)
 }
 struct yield_statement
     : node<K::yield_statement, check<yield_ahead>, tok<T::word_yield>, opt<expression>> {};
-/// A `return x catch …` or `break |> …` is no jump alone but begins an expression.
+/// A statement without a block of its own: a jump, `yield`, a command call or an expression.
 struct simple : sor<jump_statement, yield_statement, command_statement, expression_statement> {};
 struct simple_post : node<K::simple_statement, simple, star<postfix_guard>> {};
 struct simple_statement : seq<not_at<do_open>, simple_post> {};
 
-/// `switch x` and `genserver X` of other languages; as plain names they are fine.
+/// Reports `switch x` and `genserver X` from other languages. Both words are valid as plain names.
 struct foreign_statement {
     using rule_t = foreign_statement;
     using subs_t = pegtl::empty_list;

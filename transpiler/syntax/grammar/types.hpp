@@ -2,8 +2,8 @@
 
 #include "syntax/grammar/combinators.hpp"
 
-/// Types. Records: `type` holds a flat list of primaries, `?` suffixes, `|` and `!` as
-/// `type_operator`; the builder groups them.
+/// Types. A `type` record holds a flat list of primary types and `type_operator`s (`?`, `|` and
+/// `!`), which the builder groups by precedence.
 namespace janus::grammar {
 
 struct expect_type {
@@ -27,7 +27,7 @@ struct type_bang : seq<at<tok<T::exclamation>>, type_operator> {};
 
 struct type_postfix : seq<type_primary, star<type_suffix>> {};
 struct type_sum : seq<type_postfix, star<type_bar, type_postfix>> {};
-/// `T !` without the type of the errors is read and reported by the builder.
+/// The error type after `!`. If it is missing, this rule still matches and the builder reports it.
 struct type_of_errors : sor<type_sum, at<tok<T::keyword_do, T::brace_open, T::equal, T::newline>>> {
 };
 struct type
@@ -38,7 +38,7 @@ struct closure_parameter_type : node<K::type, nested<type_postfix, opt<type_bang
 };
 /// A type without `|` and `!`, as in `x as i64`.
 struct simple_type : node<K::type, nested<type_postfix>> {};
-/// A single primary, as what `*`, `&` and `[]` apply to.
+/// A single primary type, which is the operand of `*`, `&` and `[]`.
 struct inner_type : node<K::type, nested<type_primary>> {};
 
 inline bool type_start_ahead(TokenInput const& in)
@@ -61,7 +61,7 @@ inline bool type_start_ahead(TokenInput const& in)
 }
 struct type_start : check<type_start_ahead> {};
 
-// Array sizes are arithmetic on integers and constants; they read as expressions.
+// Array sizes are arithmetic on integers and constants, and produce expression records.
 struct size_sum;
 struct size_name : seq<node<K::name_expression, name_token>,
                        star<node<K::member, tok<T::dot, T::colon_colon>, word_token>>> {};

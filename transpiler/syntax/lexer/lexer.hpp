@@ -9,16 +9,16 @@
 
 namespace janus::syntax {
 
-/// Text to tokens. Comments and white space yield no tokens, only gaps between them; comments
-/// are kept beside. Any input terminates with a token list that ends in `end_of_file`;
-/// problems (L codes) go to the sink. May be called from any thread with its own sink.
+/// The lexer turns text into tokens. White space yields no tokens, and comments are collected
+/// separately. For any input, the token list ends with `end_of_file`. Errors (the L codes) go to
+/// the sink. Any thread may call `lex` with its own sink.
 
 struct Lexed {
     TokenList list;
     std::vector<ast::Comment> comments;
-    /// Where problems were reported: what the parser finds on those lines is their echo.
+    /// The offsets of lexical errors. The parser suppresses follow-on errors on those lines.
     std::vector<std::uint32_t> damaged;
-    /// False if the text is not UTF-8 text at all; then there are no tokens to speak of.
+    /// False if the file is not UTF-8 text. The list then contains only `end_of_file`.
     bool readable = true;
 };
 

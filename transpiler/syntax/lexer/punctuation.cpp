@@ -20,7 +20,7 @@ struct Spelling {
     TokenKind kind{};
 };
 
-// Longest first for each first character, so the first match is the right one.
+// Spellings with the same first character are sorted longest first, so the first match is right.
 constexpr auto punctuation = [] {
     constexpr auto first_kind = static_cast<std::size_t>(TokenKind::paren_open);
     constexpr auto last_kind = static_cast<std::size_t>(TokenKind::tilde);
@@ -43,7 +43,7 @@ constexpr auto punctuation = [] {
     return table;
 }();
 
-// Where the spellings of a first character begin in `punctuation`; its size if there are none.
+// Maps a character to its first entry in `punctuation`, or to the table's size if it has none.
 constexpr auto first_spelling = [] {
     std::array<std::uint8_t, 128> table{};
     table.fill(static_cast<std::uint8_t>(punctuation.size()));
@@ -53,7 +53,7 @@ constexpr auto first_spelling = [] {
     return table;
 }();
 
-/// The name of an invisible character; empty if it is visible.
+/// Returns the name of an invisible character, or the empty string for a visible one.
 std::string_view invisible_character(std::string_view character)
 {
     constexpr auto invisible = std::to_array<std::pair<std::string_view, std::string_view>>({
@@ -136,7 +136,7 @@ void Lexer::close_bracket(TokenKind kind)
     auto& list = result_.list;
     auto const opening = static_cast<TokenKind>(static_cast<int>(kind) - 1);
     std::size_t const floor = in_hole() ? holes_.back().open_brackets : 0;
-    // Unclosed brackets inside are given up; the search is bounded to stay linear.
+    // Unclosed inner brackets stay unpaired. The search is bounded to keep lexing linear.
     constexpr std::size_t max_unclosed = 64;
     std::size_t unclosed = 0;
     for (std::size_t at = open_brackets_.size(); at > floor && unclosed < max_unclosed;
@@ -152,7 +152,8 @@ void Lexer::close_bracket(TokenKind kind)
     }
 }
 
-/// Text between the quotes of a word processor or of other languages: it is a string all the same.
+/// Reports text in typographic quotes or backticks, and lexes it as a string. Returns false if
+/// there is no such text.
 bool Lexer::lex_foreign_string()
 {
     constexpr auto quotes = std::to_array<std::pair<std::string_view, std::string_view>>(
@@ -166,7 +167,7 @@ bool Lexer::lex_foreign_string()
         report(Code::L0001, at_, at_ + static_cast<std::uint32_t>(open.size()),
                fmt::format("{} does not begin a string; enclose strings in `\"`",
                            open == "`" ? "a backtick" : fmt::format("`{}`", open)));
-        // The last byte of the one quote and the first of the other stand for the usual ones.
+        // The token includes one byte of each quote, because ordinary quotes are one byte long.
         auto const begin = at_ + static_cast<std::uint32_t>(open.size()) - 1;
         at_ = static_cast<std::uint32_t>(end) + 1;
         append(TokenKind::string, begin);
@@ -208,7 +209,7 @@ void Lexer::lex_bad_character()
                                 fmt::format("bad character {}", name));
     if (size > 1) {
         bad.note("names are plain ASCII; other characters belong in strings and comments");
-        // One report for a run of such characters.
+        // A run of such characters is reported only once.
         while (at_ < text_.size() && static_cast<unsigned char>(text_[at_]) >= 0x80) {
             ++at_;
         }

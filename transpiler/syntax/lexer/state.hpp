@@ -9,8 +9,8 @@
 
 namespace janus::syntax {
 
-/// The lexer at work; only `lexer*.cpp` use it. Each `lex_…` consumes what it is named after
-/// and appends the token.
+/// The implementation of `lex`. Only the files in this folder use it. Each `lex_…` function
+/// consumes the construct that it is named after, and appends the token.
 class Lexer {
 public:
     Lexer(source::SourceFile const& file, diagnostics::Diagnostics& diagnostics);
@@ -18,6 +18,7 @@ public:
     Lexed run();
 
 private:
+    /// A `{…}` in an interpolated string that is being lexed.
     struct Hole {
         std::size_t open_brackets; // how many brackets were open when the hole began
         std::uint32_t begin;       // where its string began
@@ -71,8 +72,9 @@ private:
     std::vector<Hole> holes_;
     bool code_on_line_ = false;
 
-    // A string that runs over a line break is fine, but if a later one never ends, the first
-    // such string is the likely culprit: lexing starts again there, one line at a time.
+    // A string may span lines. If a later string is never closed, though, the first string that
+    // spans lines probably lacks its quote. Lexing then restarts there, with strings limited to one
+    // line.
     struct Restart {
         std::uint32_t at = 0;
         std::size_t tokens = 0;

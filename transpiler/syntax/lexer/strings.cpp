@@ -66,7 +66,7 @@ void Lexer::lex_interpolation(std::uint32_t begin, TokenKind when_hole, TokenKin
             return;
         }
         if (character == '\\' && peek(1) == 'u' && peek(2) == '{') {
-            at_ += 2; // the braces of `\u{41}` are no hole
+            at_ += 2; // the braces of `\u{41}` do not begin a hole
         } else if (character == '\\' || (character == '{' && peek(1) == '{')) {
             ++at_;
         } else if (character == '{') {
@@ -82,7 +82,7 @@ void Lexer::lex_interpolation(std::uint32_t begin, TokenKind when_hole, TokenKin
     unterminated_string(string_begin);
 }
 
-// At the `}` or `:` that ends the value of a hole: its format runs up to the brace.
+// Called at the `}` or `:` that ends the value of a hole. A format extends to the closing brace.
 void Lexer::end_hole()
 {
     std::uint32_t const begin = at_;
@@ -145,7 +145,7 @@ void Lexer::lex_character()
         diagnostics_.add(diagnostics::Diagnostic(Code::L0003, {file_.id(), begin, at_},
                                                  "a character literal holds exactly one character")
                              .suggest("write text in double quotes"));
-        return append(TokenKind::string, begin); // as what it was meant
+        return append(TokenKind::string, begin); // the author meant a string
     } else {
         report(Code::L0003, begin, begin + 1, "character literal is never closed with `'`");
         at_ = static_cast<std::uint32_t>(line_end);

@@ -6,9 +6,9 @@
 
 namespace janus::syntax {
 
-/// The tokens that the lexer yields and the grammar reads. Kinds live in their own array, one byte
-/// each, because the grammar looks at nothing else most of the time. Plain data; read-only after
-/// lexing, so any thread may look.
+/// The tokens that the lexer produces and the grammar reads. Kinds are stored in their own array,
+/// one byte each, because the grammar rarely needs anything else. The data is immutable after
+/// lexing, so any thread may read it.
 
 enum class TokenKind : std::uint8_t {
 #define JANUS_TOKEN(kind, spelling) kind,
@@ -49,7 +49,7 @@ struct TokenList {
 {
     return first <= kind && kind <= last;
 }
-/// An identifier or a contextual word.
+/// Returns whether the kind is an identifier or a contextual keyword.
 [[nodiscard]] constexpr bool is_name(TokenKind kind)
 {
     return in_range(kind, TokenKind::identifier, TokenKind::word_yield);
@@ -58,7 +58,7 @@ struct TokenList {
 {
     return in_range(kind, TokenKind::keyword_and, TokenKind::keyword_with);
 }
-/// After a dot: any name or keyword.
+/// Returns whether the kind is a name or a keyword, both of which are allowed after a dot.
 [[nodiscard]] constexpr bool is_word(TokenKind kind)
 {
     return in_range(kind, TokenKind::identifier, TokenKind::keyword_with);
@@ -72,10 +72,10 @@ struct TokenList {
     return kind == TokenKind::keyword_do || kind == TokenKind::brace_open;
 }
 
-/// How a kind is written, for messages.
+/// Returns how a kind is written, for use in messages.
 [[nodiscard]] std::string_view spelling(TokenKind kind);
 
-/// The kind of a word: a keyword, a contextual word, or `identifier`.
+/// Returns the kind of a word: a keyword, a contextual keyword, or `identifier`.
 [[nodiscard]] TokenKind word_kind(std::string_view word);
 
 } // namespace janus::syntax

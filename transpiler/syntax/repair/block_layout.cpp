@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-/// Which block a line or a closer belongs to, by the indentation. What is added or left out never
-/// makes more of the one kind than are missing, so an unusual layout alone changes nothing.
+/// Uses indentation to decide which block a line or a closer belongs to. Repairs are limited by the
+/// imbalance between openers and closers, so an unusual layout alone changes nothing.
 namespace janus::syntax {
 
 using diagnostics::Code;
@@ -12,10 +12,10 @@ using T = TokenKind;
 
 namespace {
 
-// The grammar gives up at the same depth.
+// This matches the nesting limit of the grammar.
 constexpr std::size_t max_open = 500;
 
-/// A word whose block is opened on its line.
+/// Returns whether the keyword is followed by a block that opens on the same line.
 bool begins_block(T kind)
 {
     switch (kind) {
@@ -33,7 +33,7 @@ bool begins_block(T kind)
     }
 }
 
-/// The same, if it begins a line.
+/// Returns whether the word is followed by a block when it is the first on its line.
 bool line_begins_block(T kind)
 {
     switch (kind) {
@@ -60,7 +60,7 @@ bool line_begins_block(T kind)
     }
 }
 
-/// The grammar itself goes on without the `do` of these.
+/// Returns whether the grammar itself recovers from a missing `do` after this keyword.
 bool understood_without_do(T kind)
 {
     return kind == T::keyword_if || kind == T::keyword_while || kind == T::keyword_for ||
@@ -83,7 +83,7 @@ void BlockRepair::repair_chunk(Chunk const& chunk)
             begin_line(token);
         take(token);
     }
-    // The line break that ends the last line, and the end of the file, come behind all closers.
+    // Missing closers are inserted before the end-of-file token, so it is removed temporarily.
     auto const size = result_.list.size();
     bool const at_end = size > 0 && result_.list.kinds.back() == T::end_of_file;
     auto const last = result_.list.tokens.back();
@@ -133,7 +133,7 @@ void BlockRepair::take(std::uint32_t token)
         copy(token);
     } else if (is_end_before_else(token)) {
         drop(token);
-        // The line break behind it goes as well: there is one before.
+        // The line break after this `end` is dropped too, because another one precedes it.
         report(Code::P0001, "must be on the same line as `end`");
         result_.errors.back().complete = true;
     } else if (token > 0 && kind(token) == T::newline && is_end_before_else(token - 1)) {
@@ -160,7 +160,8 @@ void BlockRepair::note_head(std::uint32_t token)
         head_ = no_token; // `if x return`, or the body of an arm
 }
 
-/// At a line break: the block of this line was not opened, though the next line is inside.
+/// Called at a line break. Records a missing opener if this line should have opened a block and the
+/// next line is indented.
 void BlockRepair::end_line(std::uint32_t token)
 {
     bool const inside = token + 1 < list_.size() && kind(token + 1) != T::end_of_file &&
@@ -170,7 +171,7 @@ void BlockRepair::end_line(std::uint32_t token)
     bool const chained = head_ > 1 && kind(head_) == T::keyword_if &&
                          kind(head_ - 1) == T::keyword_else && kind(head_ - 2) == T::newline;
     if (chained) {
-        // It has no `end` of its own, which could tell.
+        // An `else if` has no `end` to confirm the guess, so a syntax error on its line must do so.
         bool const wrong = std::any_of(errors_.begin(), errors_.end(), [&](SyntaxError const& one) {
             return one.opening == no_token && line_ < one.token && one.token <= token + 1;
         });
@@ -206,7 +207,7 @@ void BlockRepair::open(std::uint32_t token)
     head_ = no_token;
 }
 
-/// A closer more than there is to close.
+/// Returns whether the closer has no block to close.
 bool BlockRepair::superfluous(std::uint32_t token) const
 {
     if (open_.empty())
@@ -217,7 +218,7 @@ bool BlockRepair::superfluous(std::uint32_t token) const
                                 : open_.back().line != line_;
 }
 
-/// The `end` of a block whose opener is missing shows where that belongs.
+/// Returns whether the token is the `end` of a block whose opener is missing, and if so repairs it.
 bool BlockRepair::confirm_missing_opener(std::uint32_t token)
 {
     while (!open_.empty() && open_.back().head != no_token) {
@@ -240,7 +241,7 @@ void BlockRepair::insert_opener(OpenBlock const& missing)
 {
     auto const head = kind(missing.head);
     insert(missing.opening, T::keyword_do);
-    // Behind the name if it has one; what stands behind `match` is a whole expression.
+    // The message names the preceding word, unless an expression precedes the missing `do`.
     bool const named = line_begins_block(head) && is_word(kind(missing.head + 1));
     auto const word = begins_block(head) && head != T::keyword_nursery
                           ? no_token
@@ -257,7 +258,7 @@ void BlockRepair::close(std::uint32_t token)
     if (superfluous(token)) {
         ++balance_;
         copy(token);
-        result_.list.kinds.back() = T::semicolon; // something that means nothing
+        result_.list.kinds.back() = T::semicolon; // a semicolon has no effect on the parse
         result_.errors.push_back({Code::P0001, result_.list.size() - 1, no_token,
                                   "closes nothing that is open here", no_token, true});
         return;
@@ -276,7 +277,7 @@ void BlockRepair::close(std::uint32_t token)
         open_.back().may_share_end = true;
 }
 
-/// Blocks inside the one that this closer stands under were not closed.
+/// Closes the unclosed blocks inside the block with which this closer is aligned.
 void BlockRepair::close_inner(std::uint32_t token)
 {
     auto const indent = grammar::indentation(in_, token);
@@ -306,11 +307,11 @@ void BlockRepair::close_with(std::uint32_t token, TokenKind closer)
                               closer == T::keyword_end ? "`end`" : "`}`"});
 }
 
-/// Adds the closer of a block where the first line stands that is not in it, or here.
+/// Inserts the closer of a block before the first line outside it, or else at the current position.
 void BlockRepair::close_before(OpenBlock const& block)
 {
     if (block.head != no_token)
-        return; // not even its opener was there
+        return; // its opener was only a guess
     --balance_;
     // The `end` of a `receive` may be that of the actor too.
     bool const within_actor = open_.size() > 1 && open_[open_.size() - 2].actor;

@@ -5,26 +5,26 @@
 
 #include <vector>
 
-/// The walk behind `repair_blocks`. Private to blocks.cpp and block_layout.cpp.
+/// The implementation of `repair_blocks`. Only blocks.cpp and block_layout.cpp use it.
 namespace janus::syntax {
 
 /// The tokens from one declaration without indentation to the next.
 struct Chunk {
     std::uint32_t first = 0;
     std::uint32_t last = 0;
-    int balance = 0; // openers without closers; negative for closers without openers
+    int balance = 0; // the number of openers minus the number of closers
     bool has_receive = false;
 };
 
-/// Something that is open. `opening` counts the new tokens.
+/// A block that is not closed yet. `opening` and `dedent` index the repaired token list.
 struct OpenBlock {
     TokenKind kind{};
     std::uint32_t opening = 0;
     std::uint32_t indent = 0;
     std::uint32_t line = 0;        // the first token of its line
     std::uint32_t dedent = 0;      // the first later line that is not indented more; 0: none
-    std::uint32_t head = no_token; // of an opener that is missing: the word it belongs behind
-    bool understood = false;       // the grammar itself goes on without this opener
+    std::uint32_t head = no_token; // if the opener is missing, the keyword that requires it
+    bool understood = false;       // the grammar itself recovers from the missing opener
     bool receive = false;
     bool actor = false;
     bool may_share_end = false; // an actor whose `receive` was closed
@@ -82,8 +82,8 @@ private:
     std::vector<OpenBlock> open_;
     int balance_ = 0;
     std::uint32_t line_ = 0;        // the first token of the line
-    std::size_t open_at_line_ = 0;  // what was open when it began
-    std::uint32_t head_ = no_token; // of a block that was not opened yet
+    std::size_t open_at_line_ = 0;  // the number of open blocks at the start of the line
+    std::uint32_t head_ = no_token; // the keyword whose block has not been opened yet
 };
 
 } // namespace janus::syntax

@@ -39,7 +39,7 @@ Repaired BlockRepair::run() &&
     return std::move(result_);
 }
 
-// ---------- what there is ----------
+// ---------- inspecting the original tokens ----------
 
 bool BlockRepair::opens(std::uint32_t token) const
 {
@@ -53,7 +53,7 @@ bool BlockRepair::opens(std::uint32_t token) const
             break;
         if (kind(at) != T::keyword_else)
             continue;
-        // Behind what is closed, `else` opens anew; else it shares the `end` of its `if`.
+        // After a closer, `else` opens a new block. Otherwise it shares the `end` of its `if`.
         bool const closed =
             at > 0 && (kind(at - 1) == T::keyword_end || kind(at - 1) == T::brace_close);
         bool const brace_above = at > 1 && first_on_line(at) && kind(at - 2) == T::brace_close;
@@ -73,14 +73,14 @@ bool BlockRepair::closes(std::uint32_t token) const
     return first_on_line(token) ? next != T::colon : !name;
 }
 
-/// An `end` in whose place the `else` of the next line should stand.
+/// Returns whether the token is an `end` on a line of its own, followed by a line with `else`.
 bool BlockRepair::is_end_before_else(std::uint32_t token) const
 {
     return kind(token) == T::keyword_end && first_on_line(token) && kind(token + 1) == T::newline &&
            kind(token + 2) == T::keyword_else;
 }
 
-/// At a line that begins a declaration.
+/// Returns whether the token begins both a line and a declaration.
 bool BlockRepair::declares(std::uint32_t token) const
 {
     if (!first_on_line(token))
@@ -121,7 +121,7 @@ bool BlockRepair::has_error(Chunk const& chunk) const
     });
 }
 
-// ---------- what becomes of it ----------
+// ---------- writing the repaired tokens ----------
 
 void BlockRepair::copy(std::uint32_t token)
 {
@@ -132,7 +132,7 @@ void BlockRepair::copy(std::uint32_t token)
     result_.list.tokens.back().partner = no_token;
 }
 
-/// A token without width, behind the last one; a line break before it stands behind it too.
+/// Appends a token of zero width. If the list ends with a line break, another follows the token.
 void BlockRepair::add(TokenKind kind)
 {
     auto& list = result_.list;
@@ -153,13 +153,13 @@ void BlockRepair::drop(std::uint32_t token)
     new_index_[token] = result_.list.size();
 }
 
-/// About the next token.
+/// Records an error at the next token that will be appended.
 void BlockRepair::report(Code code, char const* expected)
 {
     result_.errors.push_back({code, result_.list.size(), no_token, expected});
 }
 
-/// Like `add`, but where a line began earlier.
+/// Adds a token as `add` does, but at index `at`, and updates all stored indexes.
 void BlockRepair::insert(std::uint32_t at, TokenKind kind)
 {
     auto& list = result_.list;
@@ -189,7 +189,7 @@ void BlockRepair::insert(std::uint32_t at, TokenKind kind)
     }
 }
 
-/// Brackets anew: none reaches beyond the declaration it is in.
+/// Pairs the brackets again, so that no pair extends beyond the declaration that contains it.
 void BlockRepair::pair_brackets()
 {
     auto& list = result_.list;

@@ -58,7 +58,7 @@ private:
     {
         return token < list_.size() ? list_.kinds[token] : T::end_of_file;
     }
-    /// The token is of this kind, and no space is before it.
+    /// Returns whether the token has the kind `wanted` and no space precedes it.
     [[nodiscard]] bool touches(std::uint32_t token, T wanted) const
     {
         return token > 0 && kind(token) == wanted && !list_.spaced(token);
@@ -71,7 +71,7 @@ private:
     {
         return std::string(file_.text(span(first, last)));
     }
-    /// The first token of the line.
+    /// Returns the first token on the line of the error.
     [[nodiscard]] std::uint32_t line() const
     {
         auto token = at_;
@@ -88,7 +88,7 @@ private:
             .suggest(std::move(help), std::move(replacement));
     }
 
-    /// The sign of `x++` or `x--` whose operand is missing; else 0.
+    /// Returns the first token of the operator in `x++` or `x--`, or 0 if the error is not that.
     [[nodiscard]] std::uint32_t increment_operator() const
     {
         auto const end = at_ > 0 && kind(at_ - 1) == T::newline ? at_ - 1 : at_;
@@ -102,14 +102,14 @@ private:
         return minus ? end - 2 : 0;
     }
 
-    /// The `?` of `a ? b : c`; else 0.
+    /// Returns the `?` of `a ? b : c`, or 0 if the error is not that.
     [[nodiscard]] std::uint32_t ternary() const
     {
         bool const asks = at_ > 0 && kind(at_ - 1) == T::question && list_.spaced(at_ - 1);
         return asks && on_line(T::colon) ? at_ - 1 : 0;
     }
 
-    /// The `try` of `try:` and of `try {` at the end of a line; else 0.
+    /// Returns the `try` of `try:` or of `try {` at the end of a line, or 0 if there is none.
     [[nodiscard]] std::uint32_t foreign_try() const
     {
         if (at_ > 0 && kind(at_) == T::colon && kind(at_ - 1) == T::keyword_try)
@@ -119,7 +119,8 @@ private:
         return braces ? at_ - 3 : 0;
     }
 
-    /// `unless x do`, `until x do`, `try { … } catch (e) { … }`, `match x with`, `public func f()`.
+    /// Recognises foreign statements and declarations, such as `unless x do`, `until x do`, `try {
+    /// … } catch (e) { … }`, `match x with` and `public func f()`.
     [[nodiscard]] std::optional<Diagnostic> foreign_block() const
     {
         auto const first = line();
@@ -178,7 +179,7 @@ private:
         return std::nullopt;
     }
 
-    /// `f(var x: i64)`, `f"{x}"`, `x => x + 1`, `fn(x) -> x + 1`.
+    /// Recognises forms such as `f(var x: i64)`, `f"{x}"`, `x => x + 1` and `fn(x) -> x + 1`.
     [[nodiscard]] std::optional<Diagnostic> foreign_value() const
     {
         if (at_ == 0)
@@ -236,7 +237,7 @@ private:
         return std::nullopt;
     }
 
-    /// `[x * 2 for x in xs]`, `a if b else c`, `%{a: 1}`, `return a, b`, `make(chan int)`.
+    /// Recognises `[x * 2 for x in xs]`, `a if b else c`, `%{a: 1}`, `return a, b` and `chan int`.
     [[nodiscard]] std::optional<Diagnostic> foreign_collection() const
     {
         bool const inside = error_.expected == std::string_view("`,` or `]`") ||
@@ -257,7 +258,7 @@ private:
         return std::nullopt;
     }
 
-    /// Behind the error.
+    /// Returns whether a token of kind `wanted` occurs between the error and the end of its line.
     [[nodiscard]] bool on_line(T wanted) const
     {
         auto token = at_;
@@ -266,7 +267,7 @@ private:
         return kind(token) == wanted;
     }
 
-    /// `f(n = 3)` and `var x int`.
+    /// Recognises a missing colon, as in `f(n = 3)` and `var x int`.
     [[nodiscard]] std::optional<Diagnostic> missing_colon() const
     {
         bool const named = kind(at_) == T::equal && at_ > 0 && is_name(kind(at_ - 1)) &&
@@ -291,7 +292,7 @@ private:
         return missing_name();
     }
 
-    /// `n i64` and, as in C, `i64 n`.
+    /// Reports `n i64`, and also the C order `i64 n`.
     [[nodiscard]] Diagnostic without_colon(std::string name, std::string type) const
     {
         constexpr std::string_view known =
@@ -305,7 +306,7 @@ private:
             .suggest(fmt::format("write `{}: {}`", name, type));
     }
 
-    /// `actor do`, `test do`.
+    /// Recognises a declaration without a name, such as `actor do` or `test do`.
     [[nodiscard]] std::optional<Diagnostic> missing_name() const
     {
         if (!opens_block(kind(at_)) || at_ == 0 || !list_.first_on_line(at_ - 1))

@@ -1,4 +1,4 @@
-/// Syntax of other languages, recognised where the grammar gave up.
+/// Recognises the syntax of other languages at the location of a syntax error.
 #pragma once
 
 #include "diagnostics/diagnostic.hpp"
@@ -10,7 +10,7 @@
 
 namespace janus::syntax {
 
-/// The message about an error from such a habit; nothing if there is none. Pure.
+/// Returns a specific diagnostic if the error comes from another language's syntax, or nothing.
 [[nodiscard]] std::optional<diagnostics::Diagnostic> foreign_syntax(SyntaxError const& error,
                                                                     source::SourceFile const& file,
                                                                     TokenList const& list);

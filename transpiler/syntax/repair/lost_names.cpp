@@ -9,7 +9,7 @@ using T = TokenKind;
 
 namespace {
 
-/// Words that stand right before the name they declare.
+/// Returns whether the keyword directly precedes the name that it declares.
 bool declares_next(TokenKind kind)
 {
     switch (kind) {
@@ -36,7 +36,7 @@ bool declares_next(TokenKind kind)
     }
 }
 
-/// Statements that declare all names up to a certain token.
+/// Returns whether the keyword may declare all names up to a token for which `ends_names` holds.
 bool declares_several(TokenKind kind)
 {
     return kind == T::keyword_let || kind == T::keyword_var || kind == T::keyword_const ||
@@ -73,7 +73,7 @@ public:
         }
     }
 
-    /// `let = 3`: whatever the function has no other declaration of may be it.
+    /// Handles `let = 3`. Any identifier in the rest of the function could be the missing name.
     void nameless(std::uint32_t token)
     {
         for (; token < list_.size(); ++token) {
@@ -97,7 +97,7 @@ public:
             (next == T::equal || next == T::walrus || next == T::colon || next == T::semicolon))
             nameless(skipped.first + 1);
         bool several = false;
-        // The name of a function whose head is broken stands before what was skipped.
+        // Begin at the start of the line, because a function's name precedes an error in its head.
         auto first = skipped.first;
         while (!list_.first_on_line(first))
             --first;

@@ -1,5 +1,5 @@
-//! The names that a broken part of a file would have declared: that they are unknown later is an
-//! echo of the mistake, not another one. Pure; any thread.
+//! Finds the names that unparsable code would have declared. Later phases do not report these names
+//! as undefined, because that would only be a follow-on error.
 #pragma once
 
 #include "syntax/lexer/token.hpp"
@@ -11,16 +11,16 @@
 
 namespace janus::syntax {
 
-/// Skipped tokens: `last` is the one behind them. `member`: they belong to a declaration that was
-/// read otherwise.
+/// The tokens `[first, last)` that error recovery skipped. `member` is true if they are a member of
+/// a declaration whose other parts were parsed.
 struct SkippedTokens {
     std::uint32_t first = 0;
     std::uint32_t last = 0;
     bool member = false;
 };
 
-/// Also the names of types of which a field or a case could not be read: what they seem to lack is
-/// an echo as well.
+/// Returns the names that the skipped tokens may declare. The result includes each type with an
+/// unparsable field or case, so that the members it seems to lack are not reported either.
 [[nodiscard]] std::unordered_set<std::string_view> lost_names(
     TokenList const& list, std::string_view text, std::vector<SkippedTokens> const& skipped);
 

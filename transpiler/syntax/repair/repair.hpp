@@ -1,5 +1,5 @@
-//! Guesses what a broken file was meant to be, by its layout and its spelling: for a second attempt
-//! at reading it. Never asked about a file without errors. Pure; any thread.
+//! Guesses from indentation and spelling what a file with syntax errors was meant to be, so that it
+//! can be parsed again. A file without errors is never repaired. The functions are pure.
 #pragma once
 
 #include "syntax/lexer/token.hpp"
@@ -11,26 +11,26 @@
 
 namespace janus::syntax {
 
-/// A file with more is hopeless; each may move all tokens behind it.
+/// The number of repairs is limited, because each one may shift all later tokens.
 constexpr std::size_t max_repairs = 100;
 
-/// Tokens as they should have been, and what was wrong about those that were written. Tokens that
-/// are added have no width. The errors count the tokens of `list`.
+/// The repaired tokens, and the errors that the repairs stand for. Inserted tokens have zero width.
+/// The token indexes in `errors` refer to `list`.
 struct Repaired {
     TokenList list;
     std::vector<SyntaxError> errors;
 };
 
-/// The keyword here for that of another language: "func" for `def`; empty if it is none.
+/// Returns the Janus keyword for a foreign one, such as "func" for `def`, or the empty string.
 [[nodiscard]] std::string_view meant_keyword(std::string_view word);
 
-/// Misspelt and foreign keywords at the places of `errors`. Earlier errors of `before` are kept,
-/// counted anew.
+/// Replaces misspelt and foreign keywords near `errors`. The errors of `before` are kept, with
+/// updated token indexes.
 [[nodiscard]] Repaired repair_words(Repaired const& before, std::string_view text,
                                     std::vector<SyntaxError> const& errors);
 
-/// Openers and closers of blocks that are missing, too many or of the wrong kind, where the
-/// indentation says so.
+/// Repairs block openers and closers that are missing, superfluous or of the wrong kind, as far as
+/// the indentation reveals them.
 [[nodiscard]] Repaired repair_blocks(Repaired const& before, std::string_view text,
                                      std::vector<SyntaxError> const& errors);
 

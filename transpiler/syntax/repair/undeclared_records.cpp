@@ -43,7 +43,7 @@ private:
         return list_.kinds[at] == T::newline ? at + 1 : at;
     }
 
-    /// Sorted; none if a field has no name or there is something else.
+    /// Returns the sorted field names, or an empty list if any element is not `name: value`.
     FieldNames fields(std::uint32_t open) const
     {
         FieldNames names;
@@ -66,7 +66,7 @@ private:
         return partner != no_token && partner > at;
     }
 
-    /// `struct Point {`, `.Circle {`, `impl Point {` … begin something else.
+    /// Returns false for braces that are not a literal, as in `struct Point {` or `impl Point {`.
     bool begins_literal(std::uint32_t at) const
     {
         if (at == 0 || is_name(list_.kinds[at - 1]))

@@ -1,5 +1,5 @@
-//! Structs that a file uses and nobody declares: `Point { x: 10, y: 20 }` says well enough what a
-//! `Point` is, if all of them look alike. Pure; any thread.
+//! Finds structs that a file uses without declaring them. A literal such as `Point { x: 10, y: 20
+//! }` defines `Point` well enough if all literals of that name have the same fields.
 #pragma once
 
 #include "syntax/lexer/token.hpp"
@@ -9,8 +9,8 @@
 
 namespace janus::syntax {
 
-/// The names that stand in this file only in front of the same fields, each written `name: value`.
-/// Declarations elsewhere are for the caller to look for.
+/// Returns the names that this file uses only in literals, always with the same `name: value`
+/// fields. The caller must check whether another file declares them.
 [[nodiscard]] std::unordered_set<std::string_view> undeclared_records(TokenList const& list,
                                                                       std::string_view text);
 

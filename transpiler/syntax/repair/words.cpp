@@ -12,7 +12,7 @@ using T = TokenKind;
 
 namespace {
 
-/// Keywords of other languages, and ours.
+/// Keywords of other languages, with their Janus equivalents.
 constexpr auto foreign_words = std::to_array<std::pair<std::string_view, TokenKind>>({
     {"def", T::keyword_func},
     {"defp", T::keyword_func},
@@ -65,7 +65,7 @@ public:
             }
             repair_line(error.token);
             if (error.token > 0)
-                repair_line(error.token - 1); // what is missing there is missed on the next line
+                repair_line(error.token - 1); // the cause may be on the previous line
         }
         if (unclosed)
             repair_ends();
@@ -119,14 +119,15 @@ private:
         for (auto const& [foreign, meant] : foreign_words)
             if (word == foreign && next != T::paren_open && next != T::newline)
                 return replace(token, meant);
-        if (word.size() < 3 || word == "int") // which is near to `init`
+        if (word.size() < 3 || word == "int") // `int` resembles `init`, but is not a typo
             return;
         auto const near = diagnostics::nearest_name(word, starters_);
         if (!near.empty())
             replace(token, word_kind(near));
     }
 
-    /// `try do … catch e do … end` and its like: up to the `end` below it, none of it can be read.
+    /// Reports `try do … catch e do … end` and similar blocks, and blanks them out up to their
+    /// `end`.
     void repair_try(std::uint32_t token)
     {
         auto& list = result_.list;
@@ -149,14 +150,14 @@ private:
                                   no_token, true});
     }
 
-    /// `if x:`, `else:`, `func f():` as in Python.
+    /// Returns whether a line that starts with this keyword ends with a colon in Python.
     static bool has_block(T first)
     {
         return first == T::keyword_if || first == T::keyword_while || first == T::keyword_for ||
                first == T::keyword_else || first == T::keyword_match || first == T::keyword_func;
     }
 
-    // An `edn` on a line of its own is a name; only a block that is never closed tells.
+    // Repairs typos such as `edn`. They parse as names, so only an unclosed block reveals them.
     void repair_ends()
     {
         for (std::uint32_t token = 1; token < result_.list.size(); ++token) {
@@ -175,7 +176,7 @@ private:
             {diagnostics::Code::P0018, token, no_token, spelling(meant).data()});
     }
 
-    // `elif` and its like, anywhere: they are two words here.
+    // Splits `elif`, `elsif` and `elseif` at the start of any line into `else if`.
     void repair_else_if()
     {
         auto& list = result_.list;
@@ -207,7 +208,7 @@ private:
     std::string_view text_;
     Repaired result_;
     std::vector<std::string_view> starters_;
-    bool found_unclosed_try_ = false; // nobody looks to the end of the file twice
+    bool found_unclosed_try_ = false; // avoids searching to the end of the file again
 };
 
 } // namespace
