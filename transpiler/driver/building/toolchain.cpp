@@ -209,7 +209,7 @@ void identify(Toolchain& toolchain, BuildCache const* cache)
     if (auto const files = find_programs(toolchain.compiler); !files.empty())
         hash.add_status(fs::canonical(files.front(), error));
     if (toolchain.mode == BuildMode::quick && !toolchain.is_clang)
-        // Inlines std::move even at -O0
+        // Inlines std::move even at -O0.
         toolchain.compile_flags.emplace_back("-ffold-simple-inlines");
     if (is_optimised(toolchain.mode) && !toolchain.is_clang) // as janus_add_sources does
         toolchain.compile_flags.insert(toolchain.compile_flags.begin(),

@@ -28,7 +28,7 @@ struct Toolchain {
     bool is_clang = false;
     platform::ObjectFormat format = platform::ObjectFormat::elf;
     std::vector<std::string> compile_flags; // including the include folders
-    // Separate, because they do not invalidate a precompiled header
+    // Warning flags are kept apart, because they do not invalidate a precompiled header.
     std::vector<std::string> warning_flags;
     std::string linker;                       // the compiler that the runtime was built with
     std::vector<std::string> fast_link_flags; // select mold or another fast linker, if installed

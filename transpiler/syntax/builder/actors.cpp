@@ -54,7 +54,7 @@ ast::Decl* Builder::actor(NodeView node)
     result->shared_end = static_cast<bool>(node.find(K::shared_end));
     std::vector<ast::Clause> clauses;
     std::vector<ast::ActorMember> members;
-    // Kept out of after_actor_ for now, because nested blocks would consume it
+    // Kept out of after_actor_ for now, because nested blocks would consume it.
     std::vector<ast::Stmt*> after;
     bool receive_seen = false;
     for (NodeView const child : node) {
