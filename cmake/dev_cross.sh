@@ -50,7 +50,8 @@ configure_cross() {
 }
 
 # Runs the runtime's tests and the demonstration under qemu, once with each platform layer. Only the
-# files of that layer are compiled again for the second run.
+# files of that layer are compiled again for the second run. The long tests are left out, because
+# they would take ten times as long here.
 test_arm() { # CTEST-ARGUMENT...
     local folder="$root/build/arm" status=0 fallback
     # qemu turns vfork into fork, so posix_spawn cannot report that a program is missing.
@@ -58,13 +59,13 @@ test_arm() { # CTEST-ARGUMENT...
     packages+=(g++-aarch64-linux-gnu qemu-user)
     set_up
     build dev janusc && unpack_arm_libraries || return 1
-    for fallback in ON OFF; do
+    for fallback in OFF ON; do
         say "configuring build/arm with JANUS_POSIX_FALLBACK=$fallback"
         configure_cross arm -DJANUS_TEST_FOLDERS=runtime -DJANUS_PRECOMPILE=ON \
             -DJANUS_POSIX_FALLBACK="$fallback" || return 1
         run_ninja "$folder" runtime_tests demo || return 1
         ctest --test-dir "$folder" --output-on-failure --no-tests=error -j "$jobs" \
-            --exclude-regex "$needs_vfork" "$@" || status=1
+            --exclude-regex "$needs_vfork|$(long_tests)" "$@" || status=1
         bash "$root/tests/examples/demo_output.sh" "$folder/demo-in-qemu" || status=1
     done
     return "$status"
