@@ -18,7 +18,7 @@ set_target_properties(janus_runtime PROPERTIES
 # keeps them all the same in position independent code, unless told not to.
 janus_compile_together(janus_runtime ${sources})
 set(message_path actor/cancellation.cpp actor/interleaved.cpp actor/turn.cpp memory/memory_pool.cpp
-  message/answer_slot.cpp message/backpressure.cpp message/call_chain.cpp message/delivery.cpp
+  message/reply_slot.cpp message/backpressure.cpp message/call_chain.cpp message/delivery.cpp
   message/receiving.cpp message/sending.cpp message/task.cpp message/timer.cpp scheduler/current.cpp
   scheduler/idle_worker.cpp scheduler/worker.cpp task/channel_queue.cpp task/selection.cpp)
 list(TRANSFORM message_path PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/src/")

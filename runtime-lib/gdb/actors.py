@@ -7,7 +7,7 @@ import gdb
 
 # The low bits of Cell::inbox.
 JANUS_RECEIVING, JANUS_WAITING, JANUS_TAGS = 1, 2, 15
-JANUS_MOST = 1000  # messages of a mailbox that are looked at
+JANUS_MAX_MESSAGES = 1000  # messages of a mailbox that are looked at
 
 # What an actor waits for, by the class whose `is_ready` is asked.
 JANUS_WAITS = {
@@ -115,17 +115,17 @@ class JanusActors:
         depth = 0
         for envelope in newest, cell["queue"]:
             # The in-place one is being handled.
-            while envelope and int(envelope) != int(cell["in_place"]) and depth < JANUS_MOST:
+            while envelope and int(envelope) != int(cell["in_place"]) and depth < JANUS_MAX_MESSAGES:
                 self.add_request(envelope["slot"], cell)
                 envelope = envelope["next"]
                 depth += 1
-        if depth == JANUS_MOST:
+        if depth == JANUS_MAX_MESSAGES:
             level = int(janus_held(cell["backlog"])) + (int(newest["level"]) if newest else 0)
             depth = max(depth, level >> 32)
         self.depth[int(cell)] = depth
 
     def add_request(self, slot, cell):
-        slot = gdb.Value(int(slot) & ~15).cast(janus_type("AnswerSlot").pointer())
+        slot = gdb.Value(int(slot) & ~15).cast(janus_type("ReplySlot").pointer())
         if slot and janus_held(slot["state"]) != 3 and not janus_held(slot["abandoned"]):
             self.asked[int(slot["waiter"])] = cell
 

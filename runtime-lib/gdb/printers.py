@@ -264,7 +264,7 @@ def janus_reply(value):
     slot = int(value["bits_"]) & ~3
     if not slot:
         return JanusValue("Reply, sent" if int(value["bits_"]) == 2 else "Reply to nobody")
-    waiter = gdb.Value(slot).cast(gdb.lookup_type("janus::detail::AnswerSlot").pointer())["waiter"]
+    waiter = gdb.Value(slot).cast(gdb.lookup_type("janus::detail::ReplySlot").pointer())["waiter"]
     return JanusValue(f"Reply to <{int(janus_held(waiter['number']))}>" if waiter else "Reply")
 
 

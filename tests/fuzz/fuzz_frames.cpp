@@ -18,8 +18,8 @@ std::string conversation(ActorName const& actor)
                    "\x0A");
     return to_frame(ProbeFrame{1, janus::Bytes(MembershipView{1, {}, {Member{}}}.document())}) +
            message + to_frame(MailboxFrame{actor, true}) +
-           to_frame(ControlFrame{actor, {GrainNote::subscribe, 1}}) +
-           to_frame(ControlFrame{actor, {GrainNote::offer, 1}}) +
+           to_frame(ControlFrame{actor, {GrainControl::subscribe, 1}}) +
+           to_frame(ControlFrame{actor, {GrainControl::offer, 1}}) +
            to_frame(SignalFrame{1, actor, there, 1, {}}) + to_frame(ReplyFrame{}) +
            to_frame(CancelFrame{}) + to_frame(TypesFrame{}) + framed(FrameKind::piece, message) +
            to_frame(Received{});

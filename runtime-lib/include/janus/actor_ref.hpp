@@ -30,7 +30,7 @@ template <class... As, class... Bs>
 inline constexpr bool speaks<OneOf<As...>, OneOf<Bs...>> = (speaks<As, OneOf<Bs...>> && ...);
 
 // Blocks the calling thread, which must not be a worker's.
-void wait_for_answer(AnswerSlot& slot, Address to, Envelope* envelope, Duration timeout);
+void wait_for_reply(ReplySlot& slot, Address to, Envelope* envelope, Duration timeout);
 
 } // namespace detail
 
@@ -76,7 +76,7 @@ public:
         requires accepts<P>
     auto ask(P&& payload, Duration timeout = default_ask_timeout) const
     {
-        using T = typename AnswerType<std::remove_cvref_t<P>>::type;
+        using T = typename ReplyType<std::remove_cvref_t<P>>::type;
         auto* slot = detail::open_slot<T>(detail::current_cell(), timeout);
         std::int64_t const deadline = slot->deadline;
         detail::post_request(address_, make_request(std::forward<P>(payload), *slot), *slot);
@@ -88,10 +88,10 @@ public:
         requires accepts<P>
     auto ask_blocking(P&& payload, Duration timeout = default_ask_timeout) const
     {
-        using T = typename AnswerType<std::remove_cvref_t<P>>::type;
+        using T = typename ReplyType<std::remove_cvref_t<P>>::type;
         detail::SlotOwner<T> owner;
         detail::Envelope* envelope = make_request(std::forward<P>(payload), *owner.slot);
-        detail::wait_for_answer(*owner.slot, address_, envelope, timeout);
+        detail::wait_for_reply(*owner.slot, address_, envelope, timeout);
         return owner.take();
     }
 
@@ -105,10 +105,10 @@ public:
     friend bool operator==(ActorRef const&, ActorRef const&) = default;
 
 private:
-    template <class Case> struct AnswerType {
+    template <class Case> struct ReplyType {
         using type = void;
     };
-    template <HasReplyField Case> struct AnswerType<Case> {
+    template <HasReplyField Case> struct ReplyType<Case> {
         using type = typename detail::ReplyOf<Case>::value_type;
     };
 

@@ -51,13 +51,13 @@ public:
             LockGuard const guard(listener_->lock);
             listener_->timer = nullptr;
         }
-        if (!slot().is_answered()) {
+        if (!slot().has_reply()) {
             abandon(slot());
             slot().operations->fail(slot(), AskError{AskError::Cancelled{}});
         }
     }
 
-    AnswerSlot& slot() { return *listener_->owner.slot; }
+    ReplySlot& slot() { return *listener_->owner.slot; }
 
     /// Completes at the reply, at the timeout, or when Asio cancels the wait.
     template <class Token> auto async_wait(Token token)
@@ -73,14 +73,14 @@ public:
 
     Result<T> take(bool was_cancelled)
     {
-        if (was_cancelled && !slot().is_answered()) {
+        if (was_cancelled && !slot().has_reply()) {
             return AskError{AskError::Cancelled{}};
         }
         return listener_->owner.take();
     }
 
 private:
-    struct Listener final : AnswerListener {
+    struct Listener final : ReplyListener {
         void answered() noexcept override
         {
             std::shared_ptr<Listener> const last_use = std::move(self);

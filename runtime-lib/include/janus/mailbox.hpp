@@ -32,7 +32,7 @@ bool refill(Cell& cell) noexcept;
 // The next message; there is one. It becomes the one being handled.
 Envelope* take_envelope(Cell& cell) noexcept;
 // A sending copy of the current message's acknowledgement; null if nobody asked for one.
-AnswerSlot* share_acknowledgement(Cell& cell) noexcept;
+ReplySlot* share_acknowledgement(Cell& cell) noexcept;
 // The same as `has_message` when the first message is a request: those that nobody waits for any
 // more are dropped.
 bool has_wanted_message(Cell& cell) noexcept;

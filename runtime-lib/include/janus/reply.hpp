@@ -8,7 +8,7 @@
 #include <type_traits>
 #include <utility>
 
-#include <janus/detail/message/answer_slot.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 #include <janus/error.hpp>
 #include <janus/values/ask_error.hpp>
 #include <janus/values/time_values.hpp>
@@ -38,7 +38,7 @@ AskError to_ask_error(E const& error)
 } // namespace detail
 
 template <class T> class Reply {
-    using Slot = detail::AnswerOf<T>;
+    using Slot = detail::ReplySlotOf<T>;
     using Value = std::conditional_t<std::is_void_v<T>, Unit, T>;
 
 public:
@@ -81,14 +81,14 @@ public:
     // Waits for the answer; only in the actor, task or `main` that made it: panics elsewhere.
     Asking<T> wait(Duration timeout = default_ask_timeout) const;
 
-    void send() requires detail::Nothing<T> { answer(Unit{}); }
-    void ok() requires detail::Nothing<T> { answer(Unit{}); }
+    void send() requires detail::Nothing<T> { complete(Unit{}); }
+    void ok() requires detail::Nothing<T> { complete(Unit{}); }
     template <class U>
         requires(!std::is_void_v<T> && std::is_convertible_v<U&&, Value>)
-    void send(U&& value) { answer(static_cast<Value>(std::forward<U>(value))); }
+    void send(U&& value) { complete(static_cast<Value>(std::forward<U>(value))); }
     template <class E> void fail(E&& error)
     {
-        answer(detail::to_ask_error(std::forward<E>(error)));
+        complete(detail::to_ask_error(std::forward<E>(error)));
     }
 
     // A constant binding (`if let Some(reply) = kept`) answers, and stays as it is.
@@ -109,14 +109,14 @@ public:
     friend bool operator==(Reply const& a, Reply const& b) { return a.slot() == b.slot(); }
 
     // For the runtime: a sending copy of a slot that already counts it.
-    static Reply adopt(detail::AnswerSlot* slot)
+    static Reply adopt(detail::ReplySlot* slot)
     {
         Reply reply;
         reply.bits_ = reinterpret_cast<std::uintptr_t>(slot);
         return reply;
     }
     // Null if it answers nobody.
-    detail::AnswerSlot* answer_slot() const { return has_slot() ? slot() : nullptr; }
+    detail::ReplySlot* reply_slot() const { return has_slot() ? slot() : nullptr; }
 
 private:
     template <class> friend class Reply;
@@ -127,7 +127,7 @@ private:
     bool has_slot() const { return (bits_ & ~std::uintptr_t{3}) != 0; }
     Slot* slot() const
     {
-        auto* base = reinterpret_cast<detail::AnswerSlot*>(bits_ & ~std::uintptr_t{3});
+        auto* base = reinterpret_cast<detail::ReplySlot*>(bits_ & ~std::uintptr_t{3});
         return static_cast<Slot*>(base);
     }
 
@@ -136,21 +136,21 @@ private:
     {
         if (!has_slot()) {
             if (bits_ == already_sent) {
-                detail::warn_of_second_answer(nullptr);
+                detail::warn_of_second_reply(nullptr);
             }
             return false;
         }
         Slot& target = *slot();
-        if (!detail::begin_answer(target)) {
-            detail::warn_of_second_answer(&target);
+        if (!detail::begin_reply(target)) {
+            detail::warn_of_second_reply(&target);
             return false;
         }
         target.result.emplace(std::forward<U>(value));
-        detail::publish_answer(target);
+        detail::publish_reply(target);
         return true;
     }
 
-    template <class U> void answer(U&& value)
+    template <class U> void complete(U&& value)
     {
         if (publish(std::forward<U>(value)) && (bits_ & waiting_end) == 0) {
             detail::drop_sender(*slot());

@@ -45,17 +45,17 @@ public:
 class Faults {
 public:
     enum class Site : std::uint8_t {
-        grain_sleeps,    // though it is not long idle
-        node_is_crowded, // so that an idle grain hibernates
-        mailbox_is_long, // so that it moves with its grain
-        commit_is_late,  // a write or a read of the store takes a while
-        outcome_unknown, // the store does not say whether it has written
+        grain_deactivates, // though it is not long idle
+        memory_pressure,   // so that an idle grain hibernates
+        mailbox_is_long,   // so that it moves with its grain
+        commit_is_late,    // a write or a read of the store takes a while
+        outcome_unknown,   // the store does not say whether it has written
         commit_refused,
         // Not legal: planted by tests, to see that a simulation finds such bugs.
-        bug_answers_twice,
+        bug_replies_twice,
         bug_forgets_monitor,
         bug_serves_alone,
-        bug_answers_without_lease,
+        bug_replies_without_lease,
         bug_takes_from_living,
         bug_leaves_early,
         bug_writes_nothing_back,
@@ -63,15 +63,15 @@ public:
         bug_delivers_twice,
         bug_hides_full_mailbox,
         bug_restarts_wrongly,
-        bug_stalls_move,
+        bug_stalls_migration,
         bug_reminds_early,
         bug_forgets_reminder,
-        bug_ignores_applicant,
+        bug_ignores_pending_subscriber,
         bug_overtakes_itself
     };
 
     virtual ~Faults() = default;
-    virtual bool strikes(Site site) noexcept = 0;
+    virtual bool should_inject(Site site) noexcept = 0;
     // Calls it after some time.
     virtual void later(std::function<void()> call) = 0;
 };
@@ -99,7 +99,7 @@ namespace detail {
 
 class FileSystem;
 class Net;
-class Witness;
+class SimulationObserver;
 
 struct Runnable;
 class Scheduler;
@@ -132,9 +132,9 @@ struct Seams {
     Output* output = nullptr;
     detail::FileSystem* files = nullptr;
     Stores* stores = nullptr;
-    detail::Net* net = nullptr;         // to other nodes
-    detail::Net* sockets = nullptr;     // of `std.net`
-    detail::Witness* witness = nullptr; // none but in simulations
+    detail::Net* net = nullptr;                         // to other nodes
+    detail::Net* sockets = nullptr;                     // of `std.net`
+    detail::SimulationObserver* sim_observer = nullptr; // none but in simulations
 };
 
 } // namespace janus

@@ -34,15 +34,15 @@ namespace detail {
 class SupervisionTable; // what is known of the children, for all threads
 
 Address start_root(Runtime& runtime, std::unique_ptr<Supervisor> supervisor, std::string_view name,
-                   std::shared_ptr<SupervisionTable>& table, AnswerOf<void>* started);
-void order_stop(Address supervisor, AnswerOf<void>* stopped);
-void order_stop_child(Address supervisor, String id, AnswerOf<void>* stopped);
+                   std::shared_ptr<SupervisionTable>& table, ReplySlotOf<void>* started);
+void order_stop(Address supervisor, ReplySlotOf<void>* stopped);
+void order_stop_child(Address supervisor, String id, ReplySlotOf<void>* stopped);
 void order_start_child(Address supervisor, String id, std::shared_ptr<Factory const> factory,
-                       AnswerOf<Address>* started);
+                       ReplySlotOf<Address>* started);
 Address find_child(SupervisionTable const& table, String const& id);
 [[noreturn]] void panic_no_child(String const& id);
 // Panics if the supervisor has no such pool; a null address if it could not start the child.
-Address started_child(AnswerOf<Address> const& slot, String const& id);
+Address started_child(ReplySlotOf<Address> const& slot, String const& id);
 
 } // namespace detail
 
@@ -50,7 +50,8 @@ Address started_child(AnswerOf<Address> const& slot, String const& id);
 template <class T> class [[nodiscard]] SupervisorOrder : protected detail::Waiter {
 public:
     SupervisorOrder()
-        : Waiter{.ready = &SupervisorOrder::is_ready, .joins = true}, slot_(new detail::AnswerOf<T>)
+        : Waiter{.ready = &SupervisorOrder::is_ready, .joins = true},
+          slot_(new detail::ReplySlotOf<T>)
     {
         detail::wait_with(*slot_, *detail::current().cell);
         detail::add_sender(*slot_);
@@ -59,20 +60,20 @@ public:
     SupervisorOrder& operator=(SupervisorOrder const&) = delete;
     ~SupervisorOrder() { detail::drop_owner(*slot_); }
 
-    detail::AnswerOf<T>* slot() { return slot_; }
-    bool await_ready() const noexcept { return slot_->is_answered(); }
+    detail::ReplySlotOf<T>* slot() { return slot_; }
+    bool await_ready() const noexcept { return slot_->has_reply(); }
     void await_suspend(std::coroutine_handle<> caller)
     {
         detail::suspend(detail::current_cell(), caller, *this);
     }
 
 protected:
-    detail::AnswerOf<T>* slot_;
+    detail::ReplySlotOf<T>* slot_;
 
 private:
     static bool is_ready(Waiter const& waiter) noexcept
     {
-        return static_cast<SupervisorOrder const&>(waiter).slot_->is_answered();
+        return static_cast<SupervisorOrder const&>(waiter).slot_->has_reply();
     }
 };
 

@@ -69,7 +69,7 @@ template <class T, class Other> Task<T> without_value(Task<Other> task);
 
 // Of a function that cannot fail, where one is wanted that may.
 template <class T, class Other>
-concept GivesMore =
+concept WidensResult =
     !Nothing<T> && !Nothing<Other> && !std::is_same_v<T, Other> && std::is_convertible_v<Other, T>;
 
 template <class T, class Other> Task<T> converted(Task<Other> task);
@@ -88,7 +88,7 @@ public:
         requires(detail::OtherNothing<T, Other>)
     Task(Task<Other> task) : Task(detail::without_value<T>(std::move(task))) {}
     template <class Other>
-        requires(detail::GivesMore<T, Other>)
+        requires(detail::WidensResult<T, Other>)
     Task(Task<Other> task) : Task(detail::converted<T>(std::move(task))) {}
     Task(Task&& other) noexcept : handle_(std::exchange(other.handle_, {})) {}
     Task& operator=(Task&& other) noexcept

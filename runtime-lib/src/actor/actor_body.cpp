@@ -1,15 +1,15 @@
 #include <janus/detail/actor/actor_body.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
 
 void share_variables(Cell& cell)
 {
-    Extras& extras = extras_of(cell);
-    if (!extras.strand) {
-        extras.strand = cell.runtime->shared_variables;
+    ColdState& cold_state = cold_state_of(cell);
+    if (!cold_state.strand) {
+        cold_state.strand = cell.runtime->shared_variables;
     }
 }
 

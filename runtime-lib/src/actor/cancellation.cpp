@@ -4,7 +4,7 @@
 
 #include <janus/detail/scheduler/current.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "message/runtime.hpp"
 
 namespace janus {
@@ -15,13 +15,13 @@ Cancelled::Cancelled(std::source_location where)
 
 Shield::Shield() : cell_(&detail::current_cell())
 {
-    ++detail::extras_of(*cell_).shields;
+    ++detail::cold_state_of(*cell_).shields;
 }
 
 Shield::~Shield()
 {
-    if (cell_->extras != nullptr) {
-        --cell_->extras->shields;
+    if (cell_->cold_state != nullptr) {
+        --cell_->cold_state->shields;
     }
 }
 
@@ -29,15 +29,15 @@ namespace detail {
 
 bool looks_cancelled(Cell const& cell) noexcept
 {
-    Extras const& extras = *cell.extras;
-    if (extras.shields > 0) {
+    ColdState const& cold_state = *cell.cold_state;
+    if (cold_state.shields > 0) {
         return false;
     }
-    if ((extras.task != nullptr && extras.task->is_cancelled()) ||
-        (extras.ends_with_program && cell.runtime->must_cancel_main())) {
+    if ((cold_state.task != nullptr && cold_state.task->is_cancelled()) ||
+        (cold_state.ends_with_program && cell.runtime->must_cancel_main())) {
         return true;
     }
-    for (Scope const* scope = extras.scopes; scope != nullptr; scope = scope->outer) {
+    for (Scope const* scope = cold_state.scopes; scope != nullptr; scope = scope->outer) {
         if (scope->is_cancelled()) {
             return true;
         }

@@ -2,7 +2,7 @@
 
 #include <janus/values/panic.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/turn.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
@@ -14,8 +14,8 @@ namespace {
 /// Returns the token of the actor that runs in this cell, or that the task in it belongs to.
 std::shared_ptr<void const>& incarnation_token(Cell& cell)
 {
-    Cell* const owner = extras_of(cell).acts_for.cell;
-    return extras_of(owner != nullptr ? *owner : cell).incarnation_token;
+    Cell* const owner = cold_state_of(cell).acts_for.cell;
+    return cold_state_of(owner != nullptr ? *owner : cell).incarnation_token;
 }
 
 } // namespace
@@ -44,8 +44,8 @@ void Home::check(std::source_location where) const
     }
     Strand const* const home = strand_ ? strand_.get() : now.cell->runtime->shared_variables.get();
     // An actor that is being constructed has not entered its own yet.
-    Extras const* const extras = now.cell->extras;
-    if (now.strand != home && (extras == nullptr || extras->strand.get() != home)) {
+    ColdState const* const cold_state = now.cell->cold_state;
+    if (now.strand != home && (cold_state == nullptr || cold_state->strand.get() != home)) {
         panic("", "somebody else called this function, which shares variables with who made it",
               where);
     }

@@ -7,7 +7,7 @@
 #include <janus/detail/message/actor_traits.hpp>
 
 #include "actor/backtrace.hpp"
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/lazy_backtraces.hpp"
 #include "message/actor_trace.hpp"
 #include "message/runtime.hpp"
@@ -16,7 +16,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::size_t poisonous = 3; // crashes
+constexpr std::size_t poison_threshold = 3; // crashes
 
 std::string name_of(Cell const& cell)
 {
@@ -42,13 +42,13 @@ std::size_t count_crash(Cell& cell)
     if (!comes_back(cell)) {
         return 1;
     }
-    Extras* const extras = cell.extras;
-    if (extras->crashes == nullptr) {
-        extras->crashes = std::make_unique<CrashRecord>();
+    ColdState* const cold_state = cell.cold_state;
+    if (cold_state->crashes == nullptr) {
+        cold_state->crashes = std::make_unique<CrashRecord>();
     }
-    auto& times = extras->crashes->times[cell.handled.load(std::memory_order_relaxed)];
+    auto& times = cold_state->crashes->times[cell.handled.load(std::memory_order_relaxed)];
     std::int64_t const now = cell.runtime->elapsed_milliseconds();
-    std::erase_if(times, [&](std::int64_t time) { return time < now - extras->crash_window; });
+    std::erase_if(times, [&](std::int64_t time) { return time < now - cold_state->crash_window; });
     times.push_back(now);
     return times.size();
 }
@@ -80,10 +80,10 @@ void report_crash(Cell& cell, FailureText const& failure)
     }
     trace_actor(cell, TraceEvent::Kind::crashed, nullptr, line);
     std::size_t const crashes = message.empty() ? 1 : count_crash(cell);
-    if (crashes >= poisonous) {
+    if (crashes >= poison_threshold) {
         log.write(failure.level, "poison: " + message + " has crashed " + name_of(cell) + ' ' +
                                      std::to_string(crashes) + " times within " +
-                                     std::to_string(cell.extras->crash_window) + " ms");
+                                     std::to_string(cell.cold_state->crash_window) + " ms");
     }
 }
 

@@ -3,13 +3,13 @@
 #include <atomic>
 #include <memory>
 
-#include <janus/detail/message/answer_slot.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/message/timer.hpp>
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/mailbox.hpp>
 #include <janus/spawn.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "message/dead_letter.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
@@ -19,10 +19,10 @@ namespace janus::detail {
 // Held by the handles and, until it is handled, by the wheel or the envelope. The envelope carries
 // it where requests have their answer slot: so a mailbox drops what was cancelled, as it drops a
 // request that nobody waits for any more.
-class DelayedSend : public AnswerSlot, private Timer {
+class DelayedSend : public ReplySlot, private Timer {
 public:
     DelayedSend(Address to, Envelope* envelope)
-        : AnswerSlot(own_operations), to_(to), envelope_(envelope)
+        : ReplySlot(own_operations), to_(to), envelope_(envelope)
     {
         action = &DelayedSend::fire;
         deadline = TimerWheel::never;
@@ -66,7 +66,7 @@ public:
     bool is_over() const noexcept { return owners.load(std::memory_order_acquire) == 1; }
 
 private:
-    static void destroy(AnswerSlot* slot) noexcept { delete static_cast<DelayedSend*>(slot); }
+    static void destroy(ReplySlot* slot) noexcept { delete static_cast<DelayedSend*>(slot); }
 
     // Under the wheel's lock, and no longer linked; a wheel must not be entered again from here.
     static void fire(WheelEntry& timer) noexcept
@@ -75,12 +75,12 @@ private:
         self.cell = nullptr; // so that its end does not disarm it
         if (self.armed_.exchange(false, std::memory_order_acq_rel)) {
             Envelope* const envelope = std::exchange(self.envelope_, nullptr);
-            envelope->slot = reinterpret_cast<std::uintptr_t>(static_cast<AnswerSlot*>(&self));
+            envelope->slot = reinterpret_cast<std::uintptr_t>(static_cast<ReplySlot*>(&self));
             post(self.to_, envelope);
         }
     }
 
-    static constexpr AnswerOperations own_operations{nullptr, &destroy, false};
+    static constexpr ReplyOperations own_operations{nullptr, &destroy, false};
 
     Address to_;
     Envelope* envelope_;
@@ -110,7 +110,7 @@ private:
 void remember(Cell& cell, std::unique_ptr<OwnTimer> timer)
 {
     if (comes_back(cell)) {
-        cell.extras->timers.add(std::move(timer));
+        cell.cold_state->timers.add(std::move(timer));
     }
 }
 

@@ -46,7 +46,7 @@ FailureText describe_failure(std::exception_ptr const& failure)
 {
     try {
         std::rethrow_exception(failure);
-    } catch (EndsAlike const& alike) {
+    } catch (PropagatedExit const& alike) {
         FailureText described{alike.reason, Error(alike.reason.to_text()), {}};
         described.reported = true;
         return described;

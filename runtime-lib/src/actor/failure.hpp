@@ -35,7 +35,7 @@ public:
 };
 
 // This actor ends because another one did, which has reported itself.
-struct EndsAlike {
+struct PropagatedExit {
     ExitReason reason;
 };
 

@@ -2,24 +2,24 @@
 
 #include <utility>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 
 namespace janus {
 
 LimitedTurn::LimitedTurn(std::uint32_t reductions)
-    : outer_left_(cell().rounds_left.load(std::memory_order_relaxed))
+    : outer_left_(cell().iterations_left.load(std::memory_order_relaxed))
 {
-    std::uint16_t const own = detail::rounds_of(reductions);
-    outer_limit_ = std::exchange(detail::extras_of(cell()).rounds, own);
-    cell().rounds_left.store(own, std::memory_order_relaxed);
+    std::uint16_t const own = detail::iterations_of(reductions);
+    outer_limit_ = std::exchange(detail::cold_state_of(cell()).iterations, own);
+    cell().iterations_left.store(own, std::memory_order_relaxed);
 }
 
 LimitedTurn::~LimitedTurn()
 {
     // An incarnation that is destroyed runs no further round.
-    if (cell().extras != nullptr) {
-        cell().extras->rounds = outer_limit_;
-        cell().rounds_left.store(outer_left_, std::memory_order_relaxed);
+    if (cell().cold_state != nullptr) {
+        cell().cold_state->iterations = outer_limit_;
+        cell().iterations_left.store(outer_left_, std::memory_order_relaxed);
     }
 }
 

@@ -5,17 +5,17 @@
 
 #include <janus/detail/actor/activation.hpp>
 #include <janus/detail/actor/actor_body.hpp>
-#include <janus/detail/message/answer_slot.hpp>
 #include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
 #include "message/inbox_level.hpp"
 #include "message/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
-#include "message/witness.hpp"
+#include "message/simulation_observer.hpp"
 
 namespace janus::detail {
 
@@ -38,29 +38,29 @@ bool waits_for_outcome(Cell const& cell) noexcept
 Turn begin_interleaved(Cell& cell, Envelope* envelope)
 {
     envelope->slot &= ~interleaves;
-    if (Witness* const witness = cell.runtime->witness()) {
-        witness->overtakes(*envelope);
+    if (SimulationObserver* const sim_observer = cell.runtime->sim_observer()) {
+        sim_observer->overtakes(*envelope);
     }
     if (request_slot(envelope->slot)->is_abandoned()) {
         drop_silently(envelope, AskError{AskError::Timeout{}});
         return Turn::goes_on;
     }
-    Extras& extras = extras_of(cell);
+    ColdState& cold_state = cold_state_of(cell);
     if (!waits_for_outcome(cell)) {
-        extras.called_back.push_back(envelope);
+        cold_state.pending_callbacks.push_back(envelope);
         return Turn::goes_on;
     }
-    Extras::Interrupted outer;
+    ColdState::Interrupted outer;
     outer.root = cell.root;
     outer.waiter = cell.waiter;
     outer.next = cell.next;
     outer.request = std::exchange(cell.request, 0);
     outer.handled = cell.handled.load(std::memory_order_relaxed);
     outer.by_message = true;
-    if (extras.grain != nullptr) {
-        outer.untouched = extras.grain->begin_interleaved();
+    if (cold_state.grain != nullptr) {
+        outer.untouched = cold_state.grain->begin_interleaved();
     }
-    extras.interrupted.push_back(outer);
+    cold_state.interrupted.push_back(outer);
     count_in(cell, *envelope);
     count_taken(cell, level_of(*envelope));
     envelope->next = cell.queue;
@@ -77,13 +77,13 @@ Turn begin_interleaved(Cell& cell, Envelope* envelope)
     return Turn::goes_on;
 }
 
-bool take_call_back(Cell& cell, Extras& extras, Turn& outcome)
+bool try_pending_callback(Cell& cell, ColdState& cold_state, Turn& outcome)
 {
     if (!cell.waiter->receives && !(waits_for_outcome(cell) && !cell.waiter->ready(*cell.waiter))) {
         return false;
     }
-    Envelope* const envelope = extras.called_back.front();
-    extras.called_back.erase(extras.called_back.begin());
+    Envelope* const envelope = cold_state.pending_callbacks.front();
+    cold_state.pending_callbacks.erase(cold_state.pending_callbacks.begin());
     if (cell.waiter->receives) {
         // It has given up waiting, so there is no circle any more.
         post_unlimited(address_of(cell), envelope);
@@ -94,15 +94,15 @@ bool take_call_back(Cell& cell, Extras& extras, Turn& outcome)
     return true;
 }
 
-bool is_between_interleaved(Cell const& cell, Extras const& extras) noexcept
+bool is_between_interleaved(Cell const& cell, ColdState const& cold_state) noexcept
 {
-    return is_interleaved(extras) && cell.waiter->receives &&
+    return is_interleaved(cold_state) && cell.waiter->receives &&
            cell.next.address() == cell.root.address();
 }
 
-Turn step_interleaved(Cell& cell, Extras& extras)
+Turn step_interleaved(Cell& cell, ColdState& cold_state)
 {
-    Extras::Interrupted& outer = extras.interrupted.back();
+    ColdState::Interrupted& outer = cold_state.interrupted.back();
     if (!std::exchange(outer.begun, true)) {
         cell.waiter = nullptr;
         return Turn::goes_on;
@@ -112,14 +112,14 @@ Turn step_interleaved(Cell& cell, Extras& extras)
 
 Turn resume_interrupted(Cell& cell)
 {
-    Extras& extras = *cell.extras;
-    Extras::Interrupted const outer = extras.interrupted.back();
-    extras.interrupted.pop_back();
+    ColdState& cold_state = *cell.cold_state;
+    ColdState::Interrupted const outer = cold_state.interrupted.back();
+    cold_state.interrupted.pop_back();
     std::exchange(cell.root, {}).destroy();
     if (outer.by_message) {
         cell.body->end_interleaved();
-        if (extras.grain != nullptr) {
-            extras.grain->end_interleaved(outer.untouched);
+        if (cold_state.grain != nullptr) {
+            cold_state.grain->end_interleaved(outer.untouched);
         }
     }
     cell.root = outer.root;

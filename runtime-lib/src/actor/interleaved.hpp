@@ -9,16 +9,16 @@
 
 namespace janus::detail {
 
-struct Extras;
+struct ColdState;
 
 Turn begin_interleaved(Cell& cell, Envelope* envelope);
 // For what came while the actor did not yet wait for the outcome: false if it is too early still.
-bool take_call_back(Cell& cell, Extras& extras, Turn& outcome);
+bool try_pending_callback(Cell& cell, ColdState& cold_state, Turn& outcome);
 // Whether the cell waits where an interleaved run waits for its next message, and not in the middle
 // of one.
-bool is_between_interleaved(Cell const& cell, Extras const& extras) noexcept;
+bool is_between_interleaved(Cell const& cell, ColdState const& cold_state) noexcept;
 // At the run's receive; the message has been taken the second time.
-Turn step_interleaved(Cell& cell, Extras& extras);
+Turn step_interleaved(Cell& cell, ColdState& cold_state);
 // Goes on with the interrupted message.
 Turn resume_interrupted(Cell& cell);
 

@@ -23,7 +23,7 @@ public:
     void add(Entry entry)
     {
         LockGuard const guard(lock_);
-        if (waiting_.size() >= most_waiting) {
+        if (waiting_.size() >= max_waiting) {
             return;
         }
         waiting_.push_back(std::move(entry));
@@ -43,7 +43,7 @@ public:
 
 private:
     // Of a storm of crashes the first ones say enough.
-    static constexpr std::size_t most_waiting = 100;
+    static constexpr std::size_t max_waiting = 100;
 
     bool write_next()
     {

@@ -1,8 +1,8 @@
 #include "actor/life.hpp"
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
-#include "actor/patience.hpp"
+#include "actor/stop_grace.hpp"
 #include "actor/turn.hpp"
 #include "message/backpressure.hpp"
 
@@ -17,10 +17,10 @@ public:
         detail::run_turns(runtime, worker);
     }
     void stop_was_requested(Cell& cell) noexcept override { detail::stop_was_requested(cell); }
-    bool is_told_to_stop(Cell const& cell) noexcept override { return has_lost_patience(&cell); }
+    bool is_told_to_stop(Cell const& cell) noexcept override { return has_stop_deadline(&cell); }
     void pause_before_next_message(Cell& sender, Address target) noexcept override
     {
-        extras_of(sender).full_target = target;
+        cold_state_of(sender).full_target = target;
         end_turn_soon(sender); // the next receive then ends the step, and the turn looks
     }
     void abandon(Cell& cell) noexcept override { detail::abandon(cell); }

@@ -6,13 +6,13 @@
 #include <janus/detail/actor/activation.hpp>
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/message/actor_traits.hpp>
-#include <janus/detail/message/answer_slot.hpp>
 #include <janus/detail/message/behaviour.hpp>
 #include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
+#include "actor/cold_state.hpp"
 #include "actor/crash_report.hpp"
-#include "actor/extras.hpp"
 #include "actor/failure.hpp"
 #include "actor/interleaved.hpp"
 #include "actor/scope.hpp"
@@ -22,10 +22,10 @@
 #include "message/dead_letter.hpp"
 #include "message/inbox_level.hpp"
 #include "message/observer.hpp"
+#include "message/overflow.hpp"
 #include "message/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
-#include "message/surplus.hpp"
 
 namespace janus::detail {
 
@@ -65,10 +65,10 @@ Turn begin_running(Cell& cell)
         trim(cell);
     }
     // A stop that came during on_start takes effect now.
-    bool const stopped = cell.extras != nullptr && cell.extras->stop_requested;
+    bool const stopped = cell.cold_state != nullptr && cell.cold_state->stop_requested;
     set_phase(cell, stopped ? Phase::draining : Phase::running);
-    if (cell.extras != nullptr && cell.extras->supervisor.cell != nullptr) {
-        post_signal_about(cell.extras->supervisor, Signal::Kind::started, address_of(cell));
+    if (cell.cold_state != nullptr && cell.cold_state->supervisor.cell != nullptr) {
+        post_signal_about(cell.cold_state->supervisor, Signal::Kind::started, address_of(cell));
     }
     return Turn::goes_on;
 }
@@ -90,14 +90,15 @@ void release_request(std::uintptr_t request) noexcept
 
 void destroy_frames(Cell& cell) noexcept
 {
-    if (cell.extras != nullptr) {
-        end_tasks(*cell.extras);
+    if (cell.cold_state != nullptr) {
+        end_tasks(*cell.cold_state);
     }
     if (cell.root) {
         std::exchange(cell.root, {}).destroy();
     }
-    if (cell.extras != nullptr) {
-        for (Extras::Interrupted const& outer : std::exchange(cell.extras->interrupted, {})) {
+    if (cell.cold_state != nullptr) {
+        for (ColdState::Interrupted const& outer :
+             std::exchange(cell.cold_state->interrupted, {})) {
             outer.root.destroy();
         }
     }
@@ -115,8 +116,8 @@ void end_handlers(Cell& cell, AskError const* owed) noexcept
     Current& now = current();
     AskError const* const outer = std::exchange(now.drop_reason, owed);
     release_request(std::exchange(cell.request, 0));
-    if (cell.extras != nullptr) {
-        for (Extras::Interrupted& other : cell.extras->interrupted) {
+    if (cell.cold_state != nullptr) {
+        for (ColdState::Interrupted& other : cell.cold_state->interrupted) {
             release_request(std::exchange(other.request, 0));
         }
     }
@@ -131,27 +132,27 @@ void destroy_incarnation(Cell& cell, AskError const* owed) noexcept
     Current& now = current();
     AskError const* const outer = std::exchange(now.drop_reason, owed);
     delete std::exchange(cell.body, nullptr);
-    if (cell.extras != nullptr) {
-        cell.extras->incarnation_token.reset();
+    if (cell.cold_state != nullptr) {
+        cell.cold_state->incarnation_token.reset();
     }
     now.drop_reason = outer;
 }
 
 // The next incarnation knows nothing of them.
-void give_up_watching(Cell& cell)
+void reset_incarnation_state(Cell& cell)
 {
-    Extras& extras = *cell.extras;
-    for (auto const& [number, watched] : std::exchange(extras.watching, {})) {
+    ColdState& cold_state = *cell.cold_state;
+    for (auto const& [number, watched] : std::exchange(cold_state.watching, {})) {
         post_signal_about(watched.target, Signal::Kind::demonitor, address_of(cell), number);
     }
-    extras.postponed.clear();
-    extras.behind_markers.clear();
-    extras.timers.cancel();
-    for (Envelope* const envelope : std::exchange(extras.called_back, {})) {
+    cold_state.postponed.clear();
+    cold_state.awaiting_marker.clear();
+    cold_state.timers.cancel();
+    for (Envelope* const envelope : std::exchange(cold_state.pending_callbacks, {})) {
         drop_silently(envelope, actor_crashed);
     }
-    ++extras.incarnation;
-    extras.traps_exits = false;
+    ++cold_state.incarnation;
+    cold_state.traps_exits = false;
 }
 
 void drain(Cell& cell) noexcept
@@ -180,13 +181,13 @@ Cell& reset_cell(Cell& cell, Phase phase)
 
 } // namespace
 
-void tell_watchers(Cell& cell, ExitReason const& reason)
+void notify_watchers(Cell& cell, ExitReason const& reason)
 {
-    Extras& extras = *cell.extras;
-    for (auto const& [number, watcher] : std::exchange(extras.monitors, {})) {
+    ColdState& cold_state = *cell.cold_state;
+    for (auto const& [number, watcher] : std::exchange(cold_state.monitors, {})) {
         post_signal_about(watcher, Signal::Kind::down, address_of(cell), number, reason);
     }
-    for (Address const linked : std::exchange(extras.links, {})) {
+    for (Address const linked : std::exchange(cold_state.links, {})) {
         post_signal_about(linked, Signal::Kind::exit, address_of(cell), 0, reason);
     }
 }
@@ -208,7 +209,7 @@ Cell& open_down_cell(Runtime& runtime, Address supervisor)
 {
     Cell& cell = reset_cell(runtime.allocate_cell(), Phase::down);
     cell.owner.store(Owner::supervisor, std::memory_order_relaxed);
-    extras_of(cell).supervisor = supervisor;
+    cold_state_of(cell).supervisor = supervisor;
     cell.signals.store(nullptr, std::memory_order_release);
     cell.inbox.store(waiting, std::memory_order_release);
     return cell;
@@ -218,8 +219,8 @@ Turn start_incarnation(Cell& cell)
 {
     cell.handled.store(0, std::memory_order_relaxed); // what on_start does is no message's fault
     if (cell.body == nullptr) {
-        Extras& extras = extras_of(cell);
-        return crash(cell, std::exchange(extras.construction_failure, nullptr));
+        ColdState& cold_state = cold_state_of(cell);
+        return crash(cell, std::exchange(cold_state.construction_failure, nullptr));
     }
     try {
         if (cell.body->handles_signals()) {
@@ -242,12 +243,13 @@ Turn start_incarnation(Cell& cell)
 namespace {
 
 // Told to stop, the actor has given up waiting in the middle of a message, which ends with that.
-Turn end_given_up(Cell& cell)
+Turn end_cancelled_by_stop(Cell& cell)
 {
     AskError const cancelled{AskError::Cancelled{}};
-    Extras& extras = *cell.extras;
+    ColdState& cold_state = *cell.cold_state;
     // A grain must not store the changes of a hook that has run only halfway.
-    if (!extras.interrupted.empty() && (extras.grain == nullptr || is_interleaved(extras))) {
+    if (!cold_state.interrupted.empty() &&
+        (cold_state.grain == nullptr || is_interleaved(cold_state))) {
         Current& now = current();
         AskError const* const outer = std::exchange(now.drop_reason, &cancelled);
         release_request(std::exchange(cell.request, 0));
@@ -256,8 +258,8 @@ Turn end_given_up(Cell& cell)
     }
     end_handlers(cell, &cancelled);
     // A grain's changes since its last commit are undone, as after a crash.
-    return extras.grain != nullptr ? end_incarnation(cell, ExitReason{ExitReason::shutdown{}})
-                                   : begin_stop(cell);
+    return cold_state.grain != nullptr ? end_incarnation(cell, ExitReason{ExitReason::shutdown{}})
+                                       : begin_stop(cell);
 }
 
 } // namespace
@@ -269,8 +271,8 @@ Turn root_ended(Cell& cell)
         if (phase_of(cell) == Phase::stopping) {
             cell.runtime->log().write(LogLevel::error,
                                       "on_stop: " + describe_failure(failure).text);
-        } else if (has_given_up(cell, failure)) {
-            return end_given_up(cell);
+        } else if (was_cancelled_by_stop(cell, failure)) {
+            return end_cancelled_by_stop(cell);
         } else {
             return crash(cell, failure);
         }
@@ -279,11 +281,11 @@ Turn root_ended(Cell& cell)
         std::exchange(cell.root, {}).destroy();
         return begin_running(cell);
     }
-    if (cell.extras != nullptr && !cell.extras->interrupted.empty()) {
+    if (cell.cold_state != nullptr && !cell.cold_state->interrupted.empty()) {
         return resume_interrupted(cell);
     }
     if (phase_of(cell) == Phase::stopping) {
-        ExitReason const reason = cell.extras->exit_reason;
+        ExitReason const reason = cell.cold_state->exit_reason;
         return end_incarnation(cell, reason);
     }
     // The behaviour itself returned: a normal exit.
@@ -292,21 +294,21 @@ Turn root_ended(Cell& cell)
 
 void run_between_messages(Cell& cell, Behaviour hook)
 {
-    Extras::Interrupted outer;
+    ColdState::Interrupted outer;
     outer.root = cell.root;
     outer.waiter = cell.waiter;
     outer.next = cell.next;
-    cell.extras->interrupted.push_back(outer);
+    cell.cold_state->interrupted.push_back(outer);
     run_next(cell, std::move(hook));
 }
 
 Turn deliver_down(Cell& cell)
 {
-    Extras& extras = *cell.extras;
+    ColdState& cold_state = *cell.cold_state;
     // The handler stays until the next notice: a coroutine of its own refers to it.
-    extras.noticing = std::move(extras.postponed.front());
-    extras.postponed.pop_front();
-    Extras::Notice const& notice = extras.noticing;
+    cold_state.noticing = std::move(cold_state.postponed.front());
+    cold_state.postponed.pop_front();
+    ColdState::Notice const& notice = cold_state.noticing;
     try {
         Behaviour hook = notice.handler ? notice.handler(notice.pid, notice.reason)
                                         : cell.body->on_down(notice.pid, notice.reason);
@@ -321,7 +323,7 @@ Turn deliver_down(Cell& cell)
 
 void stop_was_requested(Cell& cell) noexcept
 {
-    extras_of(cell).stop_requested = true;
+    cold_state_of(cell).stop_requested = true;
     if (phase_of(cell) == Phase::running) {
         set_phase(cell, Phase::draining);
     }
@@ -331,7 +333,7 @@ void reopen(Cell& cell) noexcept
 {
     cell.restart_due.store(0, std::memory_order_relaxed);
     cell.inbox.fetch_and(~std::uintptr_t{closed}, std::memory_order_acq_rel);
-    extras_of(cell).exit_reason = ExitReason{};
+    cold_state_of(cell).exit_reason = ExitReason{};
     set_phase(cell, Phase::starting);
 }
 
@@ -342,11 +344,12 @@ Turn begin_stop(Cell& cell)
     }
     destroy_frames(cell);
     set_phase(cell, Phase::stopping);
-    ExitReason const reason = cell.extras != nullptr ? cell.extras->exit_reason : ExitReason{};
+    ExitReason const reason =
+        cell.cold_state != nullptr ? cell.cold_state->exit_reason : ExitReason{};
     try {
         Behaviour hook = cell.body->on_stop(reason);
         if (hook) {
-            Timer& limit = extras_of(cell).stop_limit;
+            Timer& limit = cold_state_of(cell).stop_limit;
             disarm(limit);
             arm(limit, cell, now_milliseconds(cell) + cell.runtime->shutdown_milliseconds());
             run_next(cell, std::move(hook));
@@ -383,34 +386,34 @@ Turn end_incarnation(Cell& cell, ExitReason const& reason)
         cell.inbox.fetch_or(closed, std::memory_order_acq_rel);
     }
     destroy_incarnation(cell, reason.is_abnormal() ? &actor_crashed : nullptr);
-    Extras* const extras = cell.extras;
-    if (extras == nullptr) {
+    ColdState* const cold_state = cell.cold_state;
+    if (cold_state == nullptr) {
         return dispose(cell, reason);
     }
-    disarm(extras->stop_limit);
-    extras->stop_limit.fired.store(false, std::memory_order_relaxed);
-    extras->stop_requested = false;
-    extras->patience.reset();
-    extras->full_target = {};
-    give_up_watching(cell);
-    tell_watchers(cell, reason);
-    if (extras->grain != nullptr) {
+    disarm(cold_state->stop_limit);
+    cold_state->stop_limit.fired.store(false, std::memory_order_relaxed);
+    cold_state->stop_requested = false;
+    cold_state->stop_grace.reset();
+    cold_state->full_target = {};
+    reset_incarnation_state(cell);
+    notify_watchers(cell, reason);
+    if (cold_state->grain != nullptr) {
         cell.inbox.fetch_and(~std::uintptr_t{closed}, std::memory_order_acq_rel);
-        extras->grain->ended(phase, reason);
+        cold_state->grain->ended(phase, reason);
         return Turn::goes_on;
     }
-    if (extras->supervisor.cell == nullptr) {
+    if (cold_state->supervisor.cell == nullptr) {
         return dispose(cell, reason);
     }
     set_phase(cell, Phase::down);
-    post_signal_about(extras->supervisor, Signal::Kind::exited, address_of(cell), 0, reason);
+    post_signal_about(cold_state->supervisor, Signal::Kind::exited, address_of(cell), 0, reason);
     return Turn::goes_on;
 }
 
 Turn dispose(Cell& cell, ExitReason const& reason)
 {
-    if (cell.extras != nullptr) {
-        tell_watchers(cell, reason);
+    if (cell.cold_state != nullptr) {
+        notify_watchers(cell, reason);
     }
     set_phase(cell, Phase::dead);
     Current& now = current();
@@ -423,7 +426,7 @@ Turn dispose(Cell& cell, ExitReason const& reason)
         refuse_signal(*owned);
     }
     now.drop_reason = outer;
-    delete std::exchange(cell.extras, nullptr);
+    delete std::exchange(cell.cold_state, nullptr);
     if (Observer* const observer = cell.runtime->observer()) [[unlikely]] {
         observer->forget(cell);
     }

@@ -35,7 +35,7 @@ Turn crash(Cell& cell, std::exception_ptr const& failure);
 // Ends the incarnation: frames and object are destroyed, everybody who wants to know is told.
 Turn end_incarnation(Cell& cell, ExitReason const& reason);
 // Fires its monitors and links.
-void tell_watchers(Cell& cell, ExitReason const& reason);
+void notify_watchers(Cell& cell, ExitReason const& reason);
 // The actor is gone for good.
 Turn dispose(Cell& cell, ExitReason const& reason);
 

@@ -5,7 +5,7 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/spawn.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 
@@ -15,31 +15,31 @@ void monitor_address(Address address, std::function<Behaviour(Pid, ExitReason co
 {
     Cell& cell = current_cell();
     std::uint64_t const number = cell.runtime->new_monitor();
-    extras_of(cell).watching.emplace(number, Extras::Watched{address, std::move(handler)});
+    cold_state_of(cell).watching.emplace(number, ColdState::Watched{address, std::move(handler)});
     post_signal_about(address, Signal::Kind::monitor, own_address(), number);
 }
 
 void demonitor_address(Address address)
 {
     Cell& cell = current_cell();
-    Extras& extras = extras_of(cell);
-    for (auto watched = extras.watching.begin(); watched != extras.watching.end();) {
+    ColdState& cold_state = cold_state_of(cell);
+    for (auto watched = cold_state.watching.begin(); watched != cold_state.watching.end();) {
         if (watched->second.target == address) {
             post_signal_about(address, Signal::Kind::demonitor, own_address(), watched->first);
-            watched = extras.watching.erase(watched);
+            watched = cold_state.watching.erase(watched);
         } else {
             ++watched;
         }
     }
-    std::erase_if(extras.postponed,
-                  [&](Extras::Notice const& notice) { return notice.pid == pid_of(address); });
-    std::erase_if(extras.behind_markers,
+    std::erase_if(cold_state.postponed,
+                  [&](ColdState::Notice const& notice) { return notice.pid == pid_of(address); });
+    std::erase_if(cold_state.awaiting_marker,
                   [&](auto const& notice) { return notice.second.pid == pid_of(address); });
 }
 
 void trap_exits_here(bool on)
 {
-    extras_of(current_cell()).traps_exits = on;
+    cold_state_of(current_cell()).traps_exits = on;
 }
 
 void link_address(Address address)

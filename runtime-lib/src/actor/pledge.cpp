@@ -6,7 +6,7 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
@@ -25,8 +25,8 @@ void require(Pledge::Ability ability)
     if (cell == nullptr) {
         return;
     }
-    if (cell->extras != nullptr && cell->extras->acts_for.cell != nullptr) {
-        cell = cell->extras->acts_for.cell;
+    if (cell->cold_state != nullptr && cell->cold_state->acts_for.cell != nullptr) {
+        cell = cell->cold_state->acts_for.cell;
     }
     if (cell->kind.load(std::memory_order_relaxed)->pledge.forbids(ability)) [[unlikely]] {
         throw PledgeBroken("pledge", "the actor pledged no_" + std::string(names[ability]),

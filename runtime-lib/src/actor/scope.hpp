@@ -15,8 +15,8 @@ public:
 
     // The block's frames are about to be destroyed: no task may go on with what they hold.
     virtual void abandon() noexcept = 0;
-    // Its tasks lose their patience like the cell itself, see `lose_patience`.
-    virtual void hurry(std::int64_t limit) = 0;
+    // Its tasks lose their patience like the cell itself, see `begin_stop_grace`.
+    virtual void notify_stop(std::int64_t limit) = 0;
 
     Scope* outer = nullptr;
 };

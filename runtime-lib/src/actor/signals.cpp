@@ -5,22 +5,22 @@
 
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/message/address.hpp>
-#include <janus/detail/message/answer_slot.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/spawn.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/interleaved.hpp"
 #include "actor/lifecycle.hpp"
-#include "actor/patience.hpp"
 #include "actor/signal_body.hpp"
+#include "actor/stop_grace.hpp"
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
 #include "message/end_marker.hpp"
 #include "message/in_place.hpp"
+#include "message/overflow.hpp"
 #include "message/receiving.hpp"
 #include "message/runtime.hpp"
-#include "message/surplus.hpp"
 
 namespace janus::detail {
 
@@ -38,17 +38,17 @@ Turn stop_by_request(Cell& cell, Signal& signal)
         return Turn::goes_on;
     }
     absorb(cell);
-    Extras& extras = extras_of(cell);
+    ColdState& cold_state = cold_state_of(cell);
     // Without its marker the request was meant for an incarnation that has ended already.
-    if (extras.stop_requested) {
-        extras.exit_reason = signal.reason;
+    if (cold_state.stop_requested) {
+        cold_state.exit_reason = signal.reason;
     } else if (phase != Phase::draining) { // else it has stopped itself, without a clock
         return Turn::goes_on;
     }
     std::int64_t const due = now_milliseconds(cell) + cell.runtime->shutdown_milliseconds();
-    disarm(extras.stop_limit);
-    arm(extras.stop_limit, cell, due);
-    lose_patience(cell, due);
+    disarm(cold_state.stop_limit);
+    arm(cold_state.stop_limit, cell, due);
+    begin_stop_grace(cell, due);
     return Turn::goes_on;
 }
 
@@ -62,35 +62,37 @@ Turn halt(Cell& cell, Signal& signal)
         return end_incarnation(cell, signal.reason); // on_start has not begun: nothing to undo
     }
     if (phase == Phase::starting || phase == Phase::running || phase == Phase::draining) {
-        extras_of(cell).exit_reason = signal.reason;
+        cold_state_of(cell).exit_reason = signal.reason;
         cell.phase.store(Phase::halting, std::memory_order_relaxed);
         cell.messages_left.store(1, std::memory_order_relaxed);
-        lose_patience(cell, signal.due);
+        begin_stop_grace(cell, signal.due);
     }
     return Turn::goes_on;
 }
 
 void add_link(Cell& cell, Address other)
 {
-    Extras& extras = extras_of(cell);
-    if (std::find(extras.links.begin(), extras.links.end(), other) == extras.links.end()) {
-        extras.links.push_back(other);
+    ColdState& cold_state = cold_state_of(cell);
+    if (std::find(cold_state.links.begin(), cold_state.links.end(), other) ==
+        cold_state.links.end()) {
+        cold_state.links.push_back(other);
     }
 }
 
 Turn linked_exit(Cell& cell, Signal& signal)
 {
-    Extras& extras = extras_of(cell);
+    ColdState& cold_state = cold_state_of(cell);
     // One that was linked with an earlier incarnation, or not any more, is nothing to us.
-    if (std::erase(extras.links, signal.from) == 0) {
+    if (std::erase(cold_state.links, signal.from) == 0) {
         return Turn::goes_on;
     }
     // A link with a child that waits for its restart has nobody to end.
     if (cell.phase.load(std::memory_order_relaxed) == Phase::down) {
         return Turn::goes_on;
     }
-    if (extras.traps_exits) {
-        extras.behind_markers[post_own_end_marker(cell)] = {signal.pid, signal.reason, nullptr};
+    if (cold_state.traps_exits) {
+        cold_state.awaiting_marker[post_own_end_marker(cell)] = {signal.pid, signal.reason,
+                                                                 nullptr};
         return Turn::goes_on;
     }
     if (!signal.reason.is_abnormal()) {
@@ -102,22 +104,22 @@ Turn linked_exit(Cell& cell, Signal& signal)
 // Each monitor tells once, and only the incarnation that made it.
 void monitored_ended(Cell& cell, Signal& signal)
 {
-    Extras& extras = extras_of(cell);
-    auto found = extras.watching.extract(signal.monitor);
+    ColdState& cold_state = cold_state_of(cell);
+    auto found = cold_state.watching.extract(signal.monitor);
     if (!found.empty()) {
-        Extras::Notice& notice = signal.marker == 0 ? extras.postponed.emplace_back()
-                                                    : extras.behind_markers[signal.marker];
+        ColdState::Notice& notice = signal.marker == 0 ? cold_state.postponed.emplace_back()
+                                                       : cold_state.awaiting_marker[signal.marker];
         notice = {signal.pid, std::move(signal.reason), std::move(found.mapped().handler)};
     }
 }
 
 void marker_reached(Cell& cell, std::uint64_t marker)
 {
-    if (cell.extras == nullptr) {
+    if (cell.cold_state == nullptr) {
         return;
     }
-    if (auto const due = cell.extras->behind_markers.extract(marker)) {
-        cell.extras->postponed.push_back(std::move(due.mapped()));
+    if (auto const due = cell.cold_state->awaiting_marker.extract(marker)) {
+        cell.cold_state->postponed.push_back(std::move(due.mapped()));
         // A handler that runs now goes on to no further message.
         if (cell.messages_left.load(std::memory_order_relaxed) > 1) {
             cell.messages_left.store(1, std::memory_order_relaxed);
@@ -143,10 +145,10 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
         return stop_by_request(cell, *signal);
     case What::halt:
         return halt(cell, *signal);
-    case What::hurry:
+    case What::notify_stop:
         // A grain that sleeps has stopped already.
         if (cell.phase.load(std::memory_order_relaxed) != Phase::asleep) {
-            lose_patience(cell, signal->due);
+            begin_stop_grace(cell, signal->due);
         }
         return Turn::goes_on;
     case What::kill:
@@ -157,16 +159,16 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
     case What::discard:
         return dispose(cell, signal->reason);
     case What::monitor:
-        extras_of(cell).monitors.emplace(signal->monitor, signal->from);
+        cold_state_of(cell).monitors.emplace(signal->monitor, signal->from);
         return Turn::goes_on;
     case What::demonitor:
-        extras_of(cell).monitors.erase(signal->monitor);
+        cold_state_of(cell).monitors.erase(signal->monitor);
         return Turn::goes_on;
     case What::link:
         add_link(cell, signal->from);
         return Turn::goes_on;
     case What::unlink:
-        std::erase(extras_of(cell).links, signal->from);
+        std::erase(cold_state_of(cell).links, signal->from);
         return Turn::goes_on;
     case What::exit:
         return linked_exit(cell, *signal);
@@ -226,7 +228,8 @@ Turn handle_signals(Cell& cell)
 void stop_running(ExitReason reason)
 {
     Cell& cell = current_cell();
-    bool const plain = cell.extras == nullptr && cell.queue == nullptr && reason == ExitReason{} &&
+    bool const plain = cell.cold_state == nullptr && cell.queue == nullptr &&
+                       reason == ExitReason{} &&
                        cell.phase.load(std::memory_order_relaxed) == Phase::running;
     auto word = reinterpret_cast<std::uintptr_t>(cell.in_place);
     if (plain && cell.inbox.compare_exchange_strong(word, closed, std::memory_order_acq_rel,

@@ -1,6 +1,6 @@
 #include <janus/spawn.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/pledge.hpp"
 #include "actor/turn.hpp"
@@ -40,7 +40,7 @@ Address Spawning::start(Body* body, std::exception_ptr failure)
 {
     cell_->body = body;
     if (failure) {
-        extras_of(*cell_).construction_failure = std::move(failure);
+        cold_state_of(*cell_).construction_failure = std::move(failure);
     }
     Address const address = address_of(*cell_);
     cell_->runtime->ready(*cell_);
@@ -55,8 +55,8 @@ Runtime& current_runtime()
 Address own_address()
 {
     Cell const& cell = current_cell();
-    if (cell.extras != nullptr && cell.extras->acts_for.cell != nullptr) {
-        return cell.extras->acts_for;
+    if (cell.cold_state != nullptr && cell.cold_state->acts_for.cell != nullptr) {
+        return cell.cold_state->acts_for;
     }
     return address_of(cell);
 }

@@ -6,12 +6,12 @@
 #include <janus/detail/actor/activation.hpp>
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/actor/cancellation.hpp>
-#include <janus/detail/message/answer_slot.hpp>
 #include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/mailbox.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/interleaved.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/signal_body.hpp"
@@ -94,42 +94,42 @@ bool park(Cell& cell, InboxTag how) noexcept
     }
 }
 
-Turn park_or_go_on(Cell& cell, bool receives) noexcept
+Turn park_or_continue(Cell& cell, bool receives) noexcept
 {
     return park(cell, receives ? receiving : waiting) ? Turn::over : Turn::goes_on;
 }
 
 // A grain passes here before each wait. False: the turn takes `outcome` instead of going on.
-bool settle_grain(Cell& cell, Extras& extras, Turn& outcome)
+bool settle_grain(Cell& cell, ColdState& cold_state, Turn& outcome)
 {
     using Wait = Activation::Wait;
-    bool const interleaved = is_between_interleaved(cell, extras);
-    if (interleaved && !extras.interrupted.back().begun) {
+    bool const interleaved = is_between_interleaved(cell, cold_state);
+    if (interleaved && !cold_state.interrupted.back().begun) {
         return true;
     }
     Wait const wait = interleaved             ? Wait::interleaved
                       : cell.waiter->receives ? Wait::message
                                               : Wait::other;
-    switch (extras.grain->before_wait(wait)) {
-    case Activation::Step::go_on:
+    switch (cold_state.grain->before_wait(wait)) {
+    case Activation::Step::proceed:
         return true;
     case Activation::Step::wait:
-        outcome = park_or_go_on(cell, false);
+        outcome = park_or_continue(cell, false);
         return false;
     case Activation::Step::wait_for_message:
-        outcome = park_or_go_on(cell, true);
+        outcome = park_or_continue(cell, true);
         return false;
     case Activation::Step::failed:
-        outcome = crash(cell, extras.grain->failure());
+        outcome = crash(cell, cold_state.grain->failure());
         return false;
     case Activation::Step::fire_reminder:
-        run_between_messages(cell, extras.grain->fire_reminder());
+        run_between_messages(cell, cold_state.grain->fire_reminder());
         return false;
     case Activation::Step::hibernate:
-        outcome = extras.grain->hibernate() ? Turn::over : Turn::goes_on;
+        outcome = cold_state.grain->hibernate() ? Turn::over : Turn::goes_on;
         return false;
     case Activation::Step::sleep:
-        extras.exit_reason = ExitReason{};
+        cold_state.exit_reason = ExitReason{};
         outcome = begin_stop(cell);
         return false;
     }
@@ -137,13 +137,13 @@ bool settle_grain(Cell& cell, Extras& extras, Turn& outcome)
 }
 
 // The handler asks others for somebody who has given up meanwhile.
-bool nobody_wants_request(Cell& cell) noexcept
+bool is_request_abandoned(Cell& cell) noexcept
 {
-    if ((cell.extras != nullptr && cell.extras->shields > 0) ||
+    if ((cell.cold_state != nullptr && cell.cold_state->shields > 0) ||
         cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
         return false;
     }
-    AnswerSlot* slot = request_slot(cell.request);
+    ReplySlot* slot = request_slot(cell.request);
     while (slot != nullptr && !slot->operations->is_request) {
         slot = slot->parent;
     }
@@ -158,12 +158,12 @@ bool nobody_wants_request(Cell& cell) noexcept
 // Then its turns have exactly so many rounds.
 bool has_own_limit(Cell const& cell) noexcept
 {
-    return cell.kind.load(std::memory_order_relaxed)->has_own_rounds ||
-           (cell.extras != nullptr && cell.extras->rounds != 0);
+    return cell.kind.load(std::memory_order_relaxed)->has_own_iteration_limit ||
+           (cell.cold_state != nullptr && cell.cold_state->iterations != 0);
 }
 
 // In the middle of a message. No wait: nothing is stored or sent, no task of the actor goes on.
-Turn give_way(Cell& cell)
+Turn yield_turn(Cell& cell)
 {
     Current& now = this_thread();
     bool const is_sliced = now.worker != nullptr && !has_own_limit(cell);
@@ -184,9 +184,9 @@ Turn give_way(Cell& cell)
         return Turn::over;
     }
     Phase const phase = cell.phase.load(std::memory_order_relaxed);
-    if (cell.extras != nullptr && (phase == Phase::draining || phase == Phase::stopping) &&
-        cell.extras->stop_limit.fired.load(std::memory_order_acquire)) [[unlikely]] {
-        return end_incarnation(cell, cell.extras->exit_reason);
+    if (cell.cold_state != nullptr && (phase == Phase::draining || phase == Phase::stopping) &&
+        cell.cold_state->stop_limit.fired.load(std::memory_order_acquire)) [[unlikely]] {
+        return end_incarnation(cell, cell.cold_state->exit_reason);
     }
     cell.waiter = nullptr;
     return Turn::goes_on;
@@ -207,7 +207,7 @@ Turn resume(Cell& cell)
         if (waiter.receives && phase == Phase::draining) {
             return begin_stop(cell);
         }
-        return park_or_go_on(cell, waiter.receives);
+        return park_or_continue(cell, waiter.receives);
     }
     if (waiter.receives && cell.signals.load(std::memory_order_relaxed) != nullptr) [[unlikely]] {
         return Turn::goes_on; // an end marker may have come just now
@@ -233,51 +233,53 @@ Turn wait_step(Cell& cell)
 {
     Waiter const& waiter = *cell.waiter;
     if (waiter.yields) [[unlikely]] {
-        return give_way(cell);
+        return yield_turn(cell);
     }
     Phase const phase = cell.phase.load(std::memory_order_relaxed);
-    if (waiter.asks && cell.request != 0 && nobody_wants_request(cell)) [[unlikely]] {
+    if (waiter.asks && cell.request != 0 && is_request_abandoned(cell)) [[unlikely]] {
         cell.waiter = nullptr;
         return Turn::goes_on;
     }
-    if (cell.extras != nullptr) [[unlikely]] {
-        Extras& extras = *cell.extras;
+    if (cell.cold_state != nullptr) [[unlikely]] {
+        ColdState& cold_state = *cell.cold_state;
         if (waiter.cancellable && must_cancel(cell)) {
             cell.waiter = nullptr;
             return Turn::goes_on;
         }
-        if (extras.patience != nullptr && gives_up_waiting(cell, extras)) {
+        if (cold_state.stop_grace != nullptr && poll_stop_grace(cell, cold_state)) {
             cell.waiter = nullptr;
             return Turn::goes_on;
         }
-        if (waiter.receives && !extras.behind_markers.empty() && has_reached_end_marker(cell)) {
+        if (waiter.receives && !cold_state.awaiting_marker.empty() &&
+            has_reached_end_marker(cell)) {
             return Turn::goes_on;
         }
         Turn outcome = Turn::goes_on;
-        if (extras.grain != nullptr && !settle_grain(cell, extras, outcome)) {
+        if (cold_state.grain != nullptr && !settle_grain(cell, cold_state, outcome)) {
             return outcome;
         }
-        if (is_between_interleaved(cell, extras)) {
-            return step_interleaved(cell, extras);
+        if (is_between_interleaved(cell, cold_state)) {
+            return step_interleaved(cell, cold_state);
         }
-        if (!extras.called_back.empty() && take_call_back(cell, extras, outcome)) {
+        if (!cold_state.pending_callbacks.empty() &&
+            try_pending_callback(cell, cold_state, outcome)) {
             return outcome;
         }
-        bool const late = extras.stop_limit.fired.load(std::memory_order_acquire);
+        bool const late = cold_state.stop_limit.fired.load(std::memory_order_acquire);
         if (waiter.receives && (phase == Phase::halting || (phase == Phase::draining && late))) {
             return begin_stop(cell);
         }
         if (late && phase != Phase::running && phase != Phase::halting) {
-            return end_incarnation(cell, extras.exit_reason);
+            return end_incarnation(cell, cold_state.exit_reason);
         }
-        if (waiter.receives && phase == Phase::running && !extras.postponed.empty()) {
+        if (waiter.receives && phase == Phase::running && !cold_state.postponed.empty()) {
             return deliver_down(cell);
         }
-        if (waiter.receives && extras.full_target.cell != nullptr) {
-            if (!capacity_or_wait(cell, extras.full_target)) {
-                return park_or_go_on(cell, false);
+        if (waiter.receives && cold_state.full_target.cell != nullptr) {
+            if (!capacity_or_wait(cell, cold_state.full_target)) {
+                return park_or_continue(cell, false);
             }
-            extras.full_target = {};
+            cold_state.full_target = {};
         }
     }
     return resume_if_ready(cell, waiter, phase);
@@ -285,13 +287,13 @@ Turn wait_step(Cell& cell)
 
 Turn step_asleep(Cell& cell, Activation& grain)
 {
-    switch (grain.wake_up()) {
-    case Activation::Step::go_on:
+    switch (grain.try_activate()) {
+    case Activation::Step::proceed:
         return Turn::goes_on;
     case Activation::Step::wait:
-        return park_or_go_on(cell, false);
+        return park_or_continue(cell, false);
     default:
-        return grain.let_go() ? Turn::over : park_or_go_on(cell, true);
+        return grain.try_release() ? Turn::over : park_or_continue(cell, true);
     }
 }
 
@@ -312,20 +314,20 @@ Turn step_asleep(Cell& cell, Activation& grain)
         return start_incarnation(cell);
     }
     if (phase == Phase::asleep) [[unlikely]] {
-        return step_asleep(cell, *cell.extras->grain);
+        return step_asleep(cell, *cell.cold_state->grain);
     }
     if (cell.body != nullptr && cell.body->handles_signals()) {
         auto& body = static_cast<SignalBody&>(*cell.body);
-        return body.has_work() ? body.work() : park_or_go_on(cell, false);
+        return body.has_work() ? body.work() : park_or_continue(cell, false);
     }
-    return park_or_go_on(cell, false);
+    return park_or_continue(cell, false);
 }
 
 // The usual turn, in one loop: an actor that has nothing but messages takes one after the other.
 // `over`: the cell is no longer this turn's; `goes_on`: a step of another kind comes next.
 [[gnu::always_inline]] inline Turn take_messages(Cell& cell)
 {
-    while (cell.extras == nullptr && cell.waiter != nullptr && cell.waiter->ready == nullptr &&
+    while (cell.cold_state == nullptr && cell.waiter != nullptr && cell.waiter->ready == nullptr &&
            cell.signals.load(std::memory_order_acquire) == nullptr &&
            cell.phase.load(std::memory_order_relaxed) == Phase::running) {
         auto& waiter = static_cast<MessageWaiter&>(*cell.waiter);
@@ -391,18 +393,18 @@ void leave_strand(Current& now) noexcept
 
 Strand& own_strand(Cell& cell)
 {
-    Extras& extras = extras_of(cell);
-    if (!extras.strand) {
-        extras.strand = StrandRef(new Strand(*cell.runtime));
-        enter_strand(cell, extras.strand.get(), this_thread());
+    ColdState& cold_state = cold_state_of(cell);
+    if (!cold_state.strand) {
+        cold_state.strand = StrandRef(new Strand(*cell.runtime));
+        enter_strand(cell, cold_state.strand.get(), this_thread());
     }
-    return *extras.strand.get();
+    return *cold_state.strand.get();
 }
 
 void run_turn(Cell& cell, TurnLimits limits) noexcept
 {
     Current& now = this_thread();
-    if (cell.extras != nullptr && !enter_strand(cell, cell.extras->strand.get(), now))
+    if (cell.cold_state != nullptr && !enter_strand(cell, cell.cold_state->strand.get(), now))
         [[unlikely]] {
         return;
     }
@@ -411,21 +413,21 @@ void run_turn(Cell& cell, TurnLimits limits) noexcept
     ActorKind const& kind = *cell.kind.load(std::memory_order_relaxed);
     now.consumed = Consumption{0, kind.limits.slack};
     now.sent_to_few = 0;
-    std::uint16_t rounds = kind.rounds;
+    std::uint16_t iterations = kind.iterations;
     // One that is to end finishes its message but takes no further one.
     bool single = cell.phase.load(std::memory_order_relaxed) == Phase::halting;
-    if (cell.extras != nullptr) [[unlikely]] {
-        if (cell.extras->rounds != 0) {
-            rounds = cell.extras->rounds;
+    if (cell.cold_state != nullptr) [[unlikely]] {
+        if (cell.cold_state->iterations != 0) {
+            iterations = cell.cold_state->iterations;
         }
-        if (cell.extras->grain != nullptr) {
+        if (cell.cold_state->grain != nullptr) {
             // One message per step: each ends with a commit, until then its effects are held back.
             single = true;
-            now.effects = cell.extras->grain->effects();
+            now.effects = cell.cold_state->grain->effects();
         }
     }
     cell.messages_left.store(single ? 1 : limits.messages, std::memory_order_relaxed);
-    cell.rounds_left.store(std::min(rounds, limits.rounds), std::memory_order_relaxed);
+    cell.iterations_left.store(std::min(iterations, limits.iterations), std::memory_order_relaxed);
     while (take_messages(cell) == Turn::goes_on && step(cell) == Turn::goes_on) {
     }
     now.cell = nullptr;

@@ -14,7 +14,7 @@ inline constexpr std::uint8_t turn_budget = 250; // messages
 
 struct TurnLimits {
     std::uint8_t messages = turn_budget;
-    std::uint16_t rounds = 0xffff; // the actor's own limit holds too
+    std::uint16_t iterations = 0xffff; // the actor's own limit holds too
 };
 
 // Runs the cell until it waits or one of the limits is reached.

@@ -10,7 +10,7 @@
 #include <janus/mailbox.hpp>
 #include <janus/values/panic.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
 #include "grain/reminder_alarm.hpp"
@@ -21,12 +21,12 @@
 #include "message/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
-#include "message/witness.hpp"
+#include "message/simulation_observer.hpp"
 
 namespace janus::detail {
 
 // Of those that wait. The grain wakes up for it.
-AnswerSlot* first_request(Cell const& cell) noexcept
+ReplySlot* first_request(Cell const& cell) noexcept
 {
     for (Envelope const* envelope = cell.queue; envelope != nullptr; envelope = envelope->next) {
         if (envelope->slot != 0 && request_slot(envelope->slot)->operations->is_request) {
@@ -78,7 +78,7 @@ EffectBuffer* GrainActivation::effects()
     return now_ ? &now_->effects : nullptr;
 }
 
-GrainActivation::Step GrainActivation::wake_up()
+GrainActivation::Step GrainActivation::try_activate()
 {
     // The turns before a crash still count, and the next incarnation must read them.
     if (commits_ && commits_->state() == CommitQueue::State::open) {
@@ -119,7 +119,7 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     }
     bool const is_due = alarm_ && alarm_->take_activation_request();
     if (!has_message(cell_) && !wanted_ && !is_due) {
-        cell_.extras->stop_requested = false;
+        cell_.cold_state->stop_requested = false;
         return Step::wait_for_message;
     }
     wanted_ = false;
@@ -131,20 +131,20 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     cell_.phase.store(Phase::starting, std::memory_order_relaxed);
     current().effects = &now_->effects;
     cell_.runtime->metrics.grains.add(1, type_.name);
-    if (Witness* const witness = cell_.runtime->witness()) {
-        witness->wakes(*this);
+    if (SimulationObserver* const sim_observer = cell_.runtime->sim_observer()) {
+        sim_observer->wakes(*this);
     }
-    return Step::go_on;
+    return Step::proceed;
 }
 
-bool GrainActivation::let_go()
+bool GrainActivation::try_release()
 {
-    Extras const& extras = *cell_.extras;
+    ColdState const& cold_state = *cell_.cold_state;
     bool const is_remembered = alarm_ || session() || !until_awake_.empty() ||
-                               !until_asleep_.empty() || !extras.monitors.empty() ||
-                               !extras.links.empty() || extras.crashes ||
+                               !until_asleep_.empty() || !cold_state.monitors.empty() ||
+                               !cold_state.links.empty() || cold_state.crashes ||
                                loading_.load(std::memory_order_acquire);
-    return !is_remembered && (!route_ || route_->let_go()) && host_.let_go(cell_);
+    return !is_remembered && (!route_ || route_->try_release()) && host_.try_release(cell_);
 }
 
 void GrainActivation::attach(Grain& grain)
@@ -339,13 +339,13 @@ bool Saving::is_ready(Waiter const& waiter) noexcept
 
 GrainActivation& activation_of(Cell& cell) noexcept
 {
-    return static_cast<GrainActivation&>(*cell.extras->grain);
+    return static_cast<GrainActivation&>(*cell.cold_state->grain);
 }
 
 GrainActivation& own_activation()
 {
     Cell& cell = current_cell();
-    if (cell.extras == nullptr || cell.extras->grain == nullptr) {
+    if (cell.cold_state == nullptr || cell.cold_state->grain == nullptr) {
         panic("P004", "only a grain has stored state");
     }
     return activation_of(cell);

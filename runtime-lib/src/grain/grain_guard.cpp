@@ -6,7 +6,7 @@
 #include <janus/mailbox.hpp>
 #include <janus/registry.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "grain/grain_host.hpp"
 #include "message/delivery.hpp"
@@ -116,7 +116,7 @@ public:
         // The loss of a node would else count against each supervisor once for each grain.
         bool const is_lost = reason == node_lost();
         if (reason.is_abnormal() && !is_lost) {
-            throw EndsAlike{reason};
+            throw PropagatedExit{reason};
         }
         monitor_address(grain_);
         if (is_lost) {

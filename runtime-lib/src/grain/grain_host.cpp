@@ -8,7 +8,7 @@
 #include <janus/grain.hpp>
 #include <janus/values/panic.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "grain/schemas.hpp"
 #include "grain/unread_state.hpp"
@@ -25,7 +25,7 @@ constexpr std::int64_t many_cells = 2'048;
 
 constinit std::atomic<GrainTypeMark const*> last_mark{nullptr};
 
-std::shared_ptr<Call> take_note(GrainNote note)
+std::shared_ptr<Call> take_note(GrainControl note)
 {
     return make_call(
         [note = std::move(note)](Cell& cell) { activation_of(cell).route()->take(note); });
@@ -99,7 +99,7 @@ GrainName GrainHost::name_of(std::uint32_t generation)
     return {name.type->name, name.key};
 }
 
-void GrainHost::tell(Address grain, GrainNote note)
+void GrainHost::tell(Address grain, GrainControl note)
 {
     post_call(grain, take_note(std::move(note)));
 }
@@ -123,7 +123,7 @@ Address GrainHost::find(std::uint32_t generation, bool for_message)
     NameTable& shard = shards_[NameTable::shard_of(generation)];
     LockGuard const guard(shard.lock);
     Address const found = address_of_name(shard, shard.find(generation));
-    // Under this lock it is closed only by a stop: see `let_go`.
+    // Under this lock it is closed only by a stop: see `try_release`.
     bool const stops = (found.cell->inbox.load(std::memory_order_acquire) & closed) != 0;
     return for_message && stops ? Address{} : found;
 }
@@ -142,7 +142,7 @@ Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
         name.activation = std::make_unique<GrainActivation>(*this, *name.type, name.key, made);
         name.activation->former_generation = made.generation.load(std::memory_order_relaxed);
         made.generation.store(name.generation, std::memory_order_release);
-        extras_of(made).grain = name.activation.get();
+        cold_state_of(made).grain = name.activation.get();
         if (name.hibernation) {
             name.activation->resume(std::move(name.hibernation));
         }
@@ -157,11 +157,11 @@ Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
 bool GrainHost::is_crowded() noexcept
 {
     return (cells_.load(std::memory_order_relaxed) > many_cells ||
-            runtime_.strikes(Faults::Site::node_is_crowded)) &&
+            runtime_.should_inject(Faults::Site::memory_pressure)) &&
            runtime_.observer() == nullptr && !is_stopping();
 }
 
-bool GrainHost::let_go(Cell& cell, std::function<std::unique_ptr<Hibernation>()> const& pack)
+bool GrainHost::try_release(Cell& cell, std::function<std::unique_ptr<Hibernation>()> const& pack)
 {
     // Its counts are still asked for.
     if (runtime_.observer() != nullptr) {
@@ -279,7 +279,7 @@ void GrainHost::sweep(std::int64_t elapsed_milliseconds)
 void GrainHost::note_overdue_row(Address grain)
 {
     if (routes != nullptr) {
-        tell(grain, {GrainNote::overdue});
+        tell(grain, {GrainControl::overdue});
     } else {
         post_call(grain, make_call([](Cell& cell) { activation_of(cell).note_overdue_row(); }));
     }
@@ -313,7 +313,7 @@ void wake_grain_up(Address grain)
 void put_grain_to_sleep(Address grain)
 {
     if (grain.is_grain() && grain.cell->runtime->nodes != nullptr) {
-        return post_call(grain, take_note(GrainNote{GrainNote::deactivate}));
+        return post_call(grain, take_note(GrainControl{GrainControl::deactivate}));
     }
     post_call(grain, make_call([](Cell& cell) {
                   activation_of(cell).request_sleep(DeactivationReason::requested);

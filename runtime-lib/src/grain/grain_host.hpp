@@ -41,13 +41,13 @@ public:
     Address find(std::uint32_t generation, bool for_message) override;
     Address find(std::string_view type, std::string key, Protocols const& protocols) override;
     GrainName name_of(std::uint32_t generation) override;
-    void tell(Address grain, GrainNote note) override;
+    void tell(Address grain, GrainControl note) override;
     void inherit(Address grain, OwnedEnvelope message) override;
     // Each cell looks again where its grain lives.
     void wake_all();
     // Takes a grain's cell back, in its turn: false if somebody has just sent it something. If it
     // is awake, `pack` gives what is left of it.
-    bool let_go(Cell& cell, std::function<std::unique_ptr<Hibernation>()> const& pack = {});
+    bool try_release(Cell& cell, std::function<std::unique_ptr<Hibernation>()> const& pack = {});
     // So many grains have a cell that the idle ones should hibernate.
     bool is_crowded() noexcept;
     // Throws StoreError.

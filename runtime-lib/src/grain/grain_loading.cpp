@@ -127,7 +127,7 @@ void GrainActivation::check_loaded()
         refusal_ = AskError{AskError::ActiveElsewhere{result.owner_process}};
         // The other process fires the reminders. If it dies, the scan reports the row again.
         if (std::exchange(alarm_, nullptr) && !has_message(cell_)) {
-            throw EndsAlike{ExitReason{ExitReason::error{refusal_.name()}}};
+            throw PropagatedExit{ExitReason{ExitReason::error{refusal_.name()}}};
         }
         throw ActivationRefused(refusal_);
     }

@@ -11,7 +11,7 @@
 #include "grain/incarnation.hpp"
 #include "grain/reminder_alarm.hpp"
 #include "message/runtime.hpp"
-#include "message/witness.hpp"
+#include "message/simulation_observer.hpp"
 
 namespace janus::detail {
 
@@ -70,7 +70,7 @@ GrainActivation::Step GrainActivation::step_for_reminders()
         return Step::wait;
     }
     if (cell_.phase.load(std::memory_order_relaxed) != Phase::running || host_.is_stopping()) {
-        return Step::go_on;
+        return Step::proceed;
     }
     if (std::optional<Reminder> due = alarm_->next_to_fire(now_->reminders)) {
         if (commit_is_open()) {
@@ -84,14 +84,14 @@ GrainActivation::Step GrainActivation::step_for_reminders()
         !commits_) {
         alarm_.reset();
     }
-    return Step::go_on;
+    return Step::proceed;
 }
 
 Behaviour GrainActivation::fire_reminder()
 {
     Reminder const& reminder = alarm_->firing();
-    if (Witness* const witness = cell_.runtime->witness()) {
-        witness->reminds(*this, reminder.due);
+    if (SimulationObserver* const sim_observer = cell_.runtime->sim_observer()) {
+        sim_observer->reminds(*this, reminder.due);
     }
     cell_.runtime->metrics.reminder_delay.observe(
         milliseconds(wall_milliseconds(cell_) - reminder.due));

@@ -35,7 +35,7 @@ public:
     // `is_wanted`: it is to wake up even without a message.
     virtual Place locate(bool is_wanted) = 0;
     // True: there is nothing to remember.
-    virtual bool let_go() = 0;
+    virtual bool try_release() = 0;
     /// Returns true if this node is about to leave, but other nodes may still send to the grain.
     virtual bool expects_messages() = 0;
 
@@ -54,7 +54,7 @@ public:
 
     // -- at any time
     virtual RecentReceivers& receivers() = 0;
-    virtual void take(GrainNote const& note) = 0;
+    virtual void take(GrainControl const& note) = 0;
     virtual void inherit(OwnedEnvelope message) = 0;
     // Its incarnation has; without one, it was killed.
     virtual void ended(ExitReason const& reason) = 0;

@@ -6,7 +6,7 @@
 #include <janus/error.hpp>
 #include <janus/mailbox.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/turn.hpp"
@@ -15,7 +15,7 @@
 #include "grain/reminder_alarm.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
-#include "message/witness.hpp"
+#include "message/simulation_observer.hpp"
 
 namespace janus::detail {
 
@@ -31,7 +31,7 @@ GrainActivation::Step GrainActivation::before_wait(Wait wait)
             return settle_receive();
         case Wait::interleaved:
             settle_message(Moment::mid_turn);
-            return commit_is_open() ? Step::wait : Step::go_on;
+            return commit_is_open() ? Step::wait : Step::proceed;
         case Wait::other:
             break;
         }
@@ -49,7 +49,7 @@ bool GrainActivation::may_answer()
     if (permit == GrainRoute::Permit::lost) {
         refusal_ = AskError{AskError::NodeLost{}};
         now_->effects.drop(refusal_);
-        throw EndsAlike{node_lost()};
+        throw PropagatedExit{node_lost()};
     }
     bool const is_held_up = permit == GrainRoute::Permit::lapsed;
     if (!std::exchange(now_->is_held_up, is_held_up) && is_held_up) {
@@ -90,7 +90,8 @@ bool GrainActivation::has_unstored_turns() const noexcept
 
 void GrainActivation::release_effects()
 {
-    bool const waits = commits_ && !cell_.runtime->strikes(Faults::Site::bug_sends_before_commit);
+    bool const waits =
+        commits_ && !cell_.runtime->should_inject(Faults::Site::bug_sends_before_commit);
     waits ? commits_->add(now_->effects) : now_->effects.release();
 }
 
@@ -147,8 +148,8 @@ void GrainActivation::start_commit(StoreWrite write)
         commits_ = std::make_shared<CommitQueue>(cell_, host_.store(), host_.store_trouble(),
                                                  host_.completions(), now_->etag);
     }
-    if (Witness* const witness = cell_.runtime->witness()) {
-        witness->writes(*this, write.write_id);
+    if (SimulationObserver* const sim_observer = cell_.runtime->sim_observer()) {
+        sim_observer->writes(*this, write.write_id);
     }
     commits_->add(std::move(write), now_->effects);
 }
@@ -208,14 +209,14 @@ void GrainActivation::settle_message(Moment moment)
 // They share the state, and may outlive the handler that started them.
 bool GrainActivation::has_tasks() const
 {
-    Extras const& extras = *cell_.extras;
-    return extras.scopes != nullptr || (extras.loose_tasks && extras.strand);
+    ColdState const& cold_state = *cell_.cold_state;
+    return cold_state.scopes != nullptr || (cold_state.loose_tasks && cold_state.strand);
 }
 
 // A handler may have a `receive` of its own.
 Moment GrainActivation::moment_in_receive() const
 {
-    bool const is_alone = cell_.next == cell_.root && cell_.extras->interrupted.empty();
+    bool const is_alone = cell_.next == cell_.root && cell_.cold_state->interrupted.empty();
     return is_alone && !has_tasks() ? Moment::at_rest : Moment::mid_turn;
 }
 
@@ -223,7 +224,7 @@ GrainActivation::Step GrainActivation::settle_receive()
 {
     Moment const moment = moment_in_receive();
     settle_message(moment);
-    if (route_ && moment == Moment::at_rest && !has_notices(*cell_.extras) &&
+    if (route_ && moment == Moment::at_rest && !has_notices(*cell_.cold_state) &&
         cell_.phase.load(std::memory_order_relaxed) == Phase::running && route_->must_leave()) {
         now_->reason = DeactivationReason::migrating;
         return commit_is_open() ? Step::wait : Step::sleep;
@@ -231,14 +232,14 @@ GrainActivation::Step GrainActivation::settle_receive()
     if (route_ && !has_unstored_turns()) {
         route_->receivers().note_released();
     }
-    if (Step const step = alarm_ ? step_for_reminders() : Step::go_on; step != Step::go_on) {
+    if (Step const step = alarm_ ? step_for_reminders() : Step::proceed; step != Step::proceed) {
         return step;
     }
     if (commit_is_open()) {
         if (moment != Moment::at_rest || type_.persist != Persist::turn) {
             return Step::wait;
         }
-        if (Step const step = step_beside_commit(); step != Step::go_on) {
+        if (Step const step = step_beside_commit(); step != Step::proceed) {
             now_->untouched = true; // no code of the grain runs until it comes here again
             return step;
         }
@@ -256,8 +257,8 @@ GrainActivation::Step GrainActivation::step_beside_commit()
     if (!has_message(cell_)) {
         return Step::wait_for_message;
     }
-    AnswerSlot const* const request = request_slot(cell_.queue->slot);
-    return request != nullptr && request->operations->is_request ? Step::go_on : Step::wait;
+    ReplySlot const* const request = request_slot(cell_.queue->slot);
+    return request != nullptr && request->operations->is_request ? Step::proceed : Step::wait;
 }
 
 // In the middle of a message: only what somebody must see before this one can go on is stored.
@@ -265,11 +266,11 @@ GrainActivation::Step GrainActivation::settle_other()
 {
     if (cell_.phase.load(std::memory_order_relaxed) == Phase::starting) {
         now_->effects.release();
-        return Step::go_on;
+        return Step::proceed;
     }
     for (;;) {
         if (commit_is_open()) {
-            return Step::go_on;
+            return Step::proceed;
         }
         if (type_.persist == Persist::never) {
             break;
@@ -277,7 +278,7 @@ GrainActivation::Step GrainActivation::settle_other()
         bool const held = type_.persist == Persist::turn;
         bool const point = now_->save_wanted || (held && now_->effects.holds_message());
         if (held && !point) {
-            return Step::go_on;
+            return Step::proceed;
         }
         bool const is_last = cell_.phase.load(std::memory_order_relaxed) == Phase::stopping;
         if (!(point || is_last) || !commit_changes(Moment::mid_turn, point)) {
@@ -286,7 +287,7 @@ GrainActivation::Step GrainActivation::settle_other()
     }
     now_->save_wanted = false;
     now_->effects.release();
-    return Step::go_on;
+    return Step::proceed;
 }
 
 GrainActivation::Step GrainActivation::step_for_idleness()
@@ -303,15 +304,15 @@ GrainActivation::Step GrainActivation::step_for_idleness()
     }
     if (has_message(cell_)) {
         now_->took_message = true;
-        return Step::go_on;
+        return Step::proceed;
     }
     if (cell_.phase.load(std::memory_order_relaxed) != Phase::running) {
-        return Step::go_on;
+        return Step::proceed;
     }
     if (now_->sleep_wanted) {
         return Step::sleep;
     }
-    if (cell_.runtime->strikes(Faults::Site::grain_sleeps)) {
+    if (cell_.runtime->should_inject(Faults::Site::grain_deactivates)) {
         now_->reason = DeactivationReason::memory;
         return Step::sleep;
     }
@@ -338,7 +339,7 @@ GrainActivation::Step GrainActivation::wait_while_idle()
         disarm(timer);
         arm(timer, cell_, due);
     }
-    return Step::go_on;
+    return Step::proceed;
 }
 
 } // namespace janus::detail

@@ -1,6 +1,6 @@
 #include "grain/hibernation.hpp"
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
@@ -20,13 +20,14 @@ void end_of_idle_time(WheelEntry& timer) noexcept
 }
 
 // Nothing refers to this very cell.
-bool is_unattached(Extras const& extras)
+bool is_unattached(ColdState const& cold_state)
 {
-    return extras.monitors.empty() && extras.watching.empty() && extras.links.empty() &&
-           !has_notices(extras) && extras.called_back.empty() && extras.timers.are_over() &&
-           extras.full_target.cell == nullptr && !extras.traps_exits && !extras.awaits_token &&
-           !extras.stop_requested && !extras.patience && !extras.crashes && !extras.loose_tasks &&
-           !extras.strand && extras.rounds == 0;
+    return cold_state.monitors.empty() && cold_state.watching.empty() && cold_state.links.empty() &&
+           !has_notices(cold_state) && cold_state.pending_callbacks.empty() &&
+           cold_state.timers.are_over() && cold_state.full_target.cell == nullptr &&
+           !cold_state.traps_exits && !cold_state.awaits_token && !cold_state.stop_requested &&
+           !cold_state.stop_grace && !cold_state.crashes && !cold_state.loose_tasks &&
+           !cold_state.strand && cold_state.iterations == 0;
 }
 
 } // namespace
@@ -37,7 +38,7 @@ bool GrainActivation::may_hibernate() const
            !loading_.load(std::memory_order_acquire) && !now_->reminders_changed &&
            now_->reminders.is_empty() && now_->unknown.is_empty() && now_->newer_revision == 0 &&
            cell_.waiter->ready == nullptr && moment_in_receive() == Moment::at_rest &&
-           is_unattached(*cell_.extras);
+           is_unattached(*cell_.cold_state);
 }
 
 bool GrainActivation::hibernate()
@@ -46,7 +47,7 @@ bool GrainActivation::hibernate()
     kept->generation = address_of(cell_).generation;
     kept->action = &end_of_idle_time;
     arm(*kept, cell_, now_->idle_since + type_.idle_timeout_ms);
-    return host_.let_go(cell_, [&] {
+    return host_.try_release(cell_, [&] {
         current().effects = nullptr;
         destroy_frames(cell_);
         kept->grain.reset(static_cast<Grain*>(std::exchange(cell_.body, nullptr)));

@@ -6,7 +6,7 @@
 
 #include <janus/mailbox.hpp>
 
-#include "actor/patience.hpp"
+#include "actor/stop_grace.hpp"
 #include "grain/grain_host.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
@@ -48,8 +48,8 @@ public:
         GrainActivation& grain = activation_of(cell);
         if (grain.begin_shutdown()) {
             result_->has_deactivated = true;
-            if (!has_lost_patience(&cell)) {
-                lose_patience(cell, deadline_);
+            if (!has_stop_deadline(&cell)) {
+                begin_stop_grace(cell, deadline_);
             }
             grain.tell_when_asleep(address_of(cell),
                                    make_call([round = shared_from_this()](Cell&) {}));

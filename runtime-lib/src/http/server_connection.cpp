@@ -5,7 +5,7 @@
 
 #include <janus/encoding.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
 #include "net/socket_body.hpp"
@@ -119,7 +119,7 @@ private:
             auto sending = send_body(std::move(response));
             co_await sending;
         }
-        end_tasks(*current_cell().extras);
+        end_tasks(*current_cell().cold_state);
         if (connection_ != nullptr && connection_->stream().unsent() != 0) {
             auto sending = connection_->sent(server_.limits.timeout);
             co_await sending;

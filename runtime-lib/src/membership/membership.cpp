@@ -64,8 +64,8 @@ void Membership::tick()
     probes_->tick();
     reconsider();
     exchange();
-    if (Metrics& metrics = peers_.runtime().metrics; metrics.promises_missing.is_enabled()) {
-        metrics.promises_missing.set(static_cast<double>(probes_->missing().len()));
+    if (Metrics& metrics = peers_.runtime().metrics; metrics.lease_grants_missing.is_enabled()) {
+        metrics.lease_grants_missing.set(static_cast<double>(probes_->missing().len()));
         metrics.store_contact_age.set(
             contact_ == Probes::never ? 0 : static_cast<double>(now() - contact_) / 1e3);
     }
@@ -105,7 +105,7 @@ void Membership::reconsider()
         lease_.revoke();
         return exchange();
     }
-    bool const ignores_grants = peers_.runtime().strikes(Faults::Site::bug_serves_alone);
+    bool const ignores_grants = peers_.runtime().should_inject(Faults::Site::bug_serves_alone);
     lease_.last_until(std::min(contact_ + settings_.grace_period,
                                ignores_grants ? INT64_MAX : probes_->lease_granted_until()));
 }

@@ -10,13 +10,13 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::size_t much = std::size_t{1} << 20;
+constexpr std::size_t min_prefaulted = std::size_t{1} << 20;
 
 } // namespace
 
 void reserve_prefaulted(std::string& bytes, std::size_t size)
 {
-    if (size > bytes.capacity() && size > much) {
+    if (size > bytes.capacity() && size > min_prefaulted) {
         bytes.reserve(size);
         platform::prefault(bytes.data(), size);
     }
@@ -24,12 +24,12 @@ void reserve_prefaulted(std::string& bytes, std::size_t size)
 
 PrefaultedHeap::PrefaultedHeap(std::size_t size)
 {
-    constexpr std::size_t block = std::size_t{120} << 10; // a larger one is mapped by itself
-    constexpr std::size_t most = 128 * much;              // they may be of no use
-    if (size <= much) {
+    constexpr std::size_t block = std::size_t{120} << 10;        // a larger one is mapped by itself
+    constexpr std::size_t max_prefaulted = 128 * min_prefaulted; // they may be of no use
+    if (size <= min_prefaulted) {
         return;
     }
-    std::vector<std::unique_ptr<char[]>> blocks(std::min(size, most) / block);
+    std::vector<std::unique_ptr<char[]>> blocks(std::min(size, max_prefaulted) / block);
     for (auto& one : blocks) {
         one.reset(new (std::nothrow) char[block]);
         if (one == nullptr) {

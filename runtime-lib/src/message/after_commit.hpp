@@ -5,14 +5,14 @@
 #include <functional>
 #include <utility>
 
-#include <janus/detail/message/answer_slot.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 
 namespace janus::detail {
 
-class AfterCommit final : public AnswerSlot, AnswerListener {
+class AfterCommit final : public ReplySlot, ReplyListener {
 public:
     explicit AfterCommit(std::function<void()> work)
-        : AnswerSlot(own_operations), work_(std::move(work))
+        : ReplySlot(own_operations), work_(std::move(work))
     {
         listener = this;
         owners = 0;
@@ -20,9 +20,9 @@ public:
 
 private:
     void answered() noexcept override { work_(); }
-    static void ignore(AnswerSlot&, AskError) {}
-    static void destroy(AnswerSlot* slot) noexcept { delete static_cast<AfterCommit*>(slot); }
-    static constexpr AnswerOperations own_operations{&ignore, &destroy, false};
+    static void ignore(ReplySlot&, AskError) {}
+    static void destroy(ReplySlot* slot) noexcept { delete static_cast<AfterCommit*>(slot); }
+    static constexpr ReplyOperations own_operations{&ignore, &destroy, false};
 
     std::function<void()> const work_;
 };

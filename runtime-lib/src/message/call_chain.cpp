@@ -14,7 +14,7 @@ namespace janus::detail {
 
 namespace {
 
-bool was_made_by(AnswerSlot const& request, Address actor) noexcept
+bool was_made_by(ReplySlot const& request, Address actor) noexcept
 {
     return request.waiter_generation == actor.generation &&
            (request.waiter == actor.cell || actor.is_grain());
@@ -29,23 +29,23 @@ std::string actor_text(Cell const& cell)
 
 } // namespace
 
-bool closes_cycle(AnswerSlot const& request, Address to) noexcept
+bool closes_cycle(ReplySlot const& request, Address to) noexcept
 {
-    AnswerSlot const* link = &request;
+    ReplySlot const* link = &request;
     while (!was_made_by(*link, to)) {
         link = link->parent;
         // An asker that has its answer does not wait any more.
-        if (link == nullptr || link->is_answered()) {
+        if (link == nullptr || link->has_reply()) {
             return false;
         }
     }
     return true;
 }
 
-String cycle_text(AnswerSlot const& request, Address to)
+String cycle_text(ReplySlot const& request, Address to)
 {
     std::string text = actor_text(*to.cell);
-    for (AnswerSlot const* link = &request; link != nullptr; link = link->parent) {
+    for (ReplySlot const* link = &request; link != nullptr; link = link->parent) {
         if (link->waiter != nullptr) {
             text.insert(0, actor_text(*link->waiter) + " -> ");
         } else if (!link->operations->is_request) {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include <janus/detail/message/address.hpp>
-#include <janus/detail/message/answer_slot.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 #include <janus/string.hpp>
 
 namespace janus::detail {
@@ -17,7 +17,7 @@ namespace janus::detail {
 class RequestShare {
 public:
     // Null is allowed.
-    explicit RequestShare(AnswerSlot* request) noexcept : request_(request)
+    explicit RequestShare(ReplySlot* request) noexcept : request_(request)
     {
         if (request_ != nullptr) {
             request_->owners.fetch_add(1, std::memory_order_relaxed);
@@ -39,13 +39,13 @@ public:
     }
 
 private:
-    AnswerSlot* request_;
+    ReplySlot* request_;
 };
 
 // Whether the actor at `to` waits, through others, for what the asker of this request does.
-bool closes_cycle(AnswerSlot const& request, Address to) noexcept;
+bool closes_cycle(ReplySlot const& request, Address to) noexcept;
 // `Bank <4> -> Account <5> -> Bank <4>`, for a request that does.
-String cycle_text(AnswerSlot const& request, Address to);
+String cycle_text(ReplySlot const& request, Address to);
 
 // The actor may handle this message while another one waits for its outcome (`@reentrant`).
 bool is_reentrant(Cell const& cell, Envelope& envelope) noexcept;

@@ -46,7 +46,7 @@ void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept
 {
     bool const full = why == Delivery::full;
     // The caller of a request is told, and nobody misses what was taken back.
-    AnswerSlot const* const slot = request_slot(envelope->slot);
+    ReplySlot const* const slot = request_slot(envelope->slot);
     bool const is_missed =
         slot == nullptr || !(slot->operations->is_request || slot->is_abandoned());
     if (is_missed && to.cell != nullptr) {
@@ -68,7 +68,7 @@ void dead_letter_unmatched(std::string_view type_name, std::string_view case_nam
     line += " got " + message_text(type_name, case_name);
     cell.runtime->warn(line);
     if (is_acknowledged(cell.request)) {
-        AnswerSlot& slot = *request_slot(cell.request);
+        ReplySlot& slot = *request_slot(cell.request);
         slot.operations->fail(slot, AskError{AskError::Unhandled{}});
     }
 }

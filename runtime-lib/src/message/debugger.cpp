@@ -7,7 +7,7 @@
 #include <vector>
 
 #include <janus/detail/message/actor_kind.hpp>
-#include <janus/detail/message/answer_slot.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 
 #include "message/runtime.hpp"
 #include "platform/gdb_scripts.hpp"
@@ -24,7 +24,7 @@ constinit Lock shown_lock;
 // Named by the scripts. The list is never destroyed: runtimes may outlive everything.
 constinit std::vector<Runtime const*>* shown_runtimes = nullptr;
 // For its type, which no other variable here has.
-[[gnu::used]] constinit AnswerSlot* shown_answer_slot = nullptr;
+[[gnu::used]] constinit ReplySlot* shown_reply_slot = nullptr;
 
 void show_to_debugger(Runtime const& runtime)
 {

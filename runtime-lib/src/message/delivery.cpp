@@ -2,8 +2,8 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/address.hpp>
-#include <janus/detail/message/answer_slot.hpp>
 #include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/message/sending.hpp>
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/mailbox.hpp>
@@ -14,9 +14,9 @@
 #include "message/effect_buffer.hpp"
 #include "message/inbox_level.hpp"
 #include "message/node_directory.hpp"
+#include "message/overflow.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
-#include "message/surplus.hpp"
 #include "platform/prefetch.hpp"
 #include "scheduler/this_thread.hpp"
 
@@ -169,21 +169,21 @@ bool are_few(Level level) noexcept
     return level - 2 * one_message < (few_messages - 2) * one_message;
 }
 
-enum class Plainly : std::uint8_t { not_at_all, delivered, delivered_to_few, delivered_to_parked };
+enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, delivered_to_parked };
 
 // The usual case, part of every send: an actor that lives and has room, and a sender whose effects
 // are not held back. A parked actor is still to be made ready; the callers do so last, which keeps
 // the rest free of calls.
-[[gnu::always_inline]] inline Plainly deliver_plainly(Address to, Envelope* envelope) noexcept
+[[gnu::always_inline]] inline FastPath deliver_fast(Address to, Envelope* envelope) noexcept
 {
     if (this_thread().effects != nullptr || to.cell == nullptr ||
         (envelope->slot & interleaves) != 0) [[unlikely]] {
-        return Plainly::not_at_all;
+        return FastPath::not_taken;
     }
     Cell& cell = *to.cell;
     prefetch_for_write(&cell.inbox);
     if (cell.generation.load(std::memory_order_relaxed) != to.generation) [[unlikely]] {
-        return Plainly::not_at_all;
+        return FastPath::not_taken;
     }
     envelope->generation = to.generation;
     MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
@@ -198,12 +198,12 @@ enum class Plainly : std::uint8_t { not_at_all, delivered, delivered_to_few, del
     // One attempt: what a second one would need to keep costs every message.
     if (!has_room || !put_in(cell, envelope, word, level)) [[unlikely]] {
         count_refused(cell, *envelope);
-        return Plainly::not_at_all;
+        return FastPath::not_taken;
     }
     if ((word & receiving) != 0) {
-        return Plainly::delivered_to_parked;
+        return FastPath::delivered_to_parked;
     }
-    return are_few(level) ? Plainly::delivered_to_few : Plainly::delivered;
+    return are_few(level) ? FastPath::delivered_to_few : FastPath::delivered;
 }
 
 bool is_taken(Delivery outcome) noexcept
@@ -225,9 +225,9 @@ Delivery predict_strict(Address to, Envelope const& envelope, EffectBuffer& effe
     if (to.cell == nullptr || (!to.is_grain() && !is_alive(to))) {
         return Delivery::dead;
     }
-    bool const makes_room =
+    bool const evicts_oldest =
         to.cell->kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::drop_oldest;
-    return makes_room || has_capacity(to, effects.held_for(to) + level_of(envelope))
+    return evicts_oldest || has_capacity(to, effects.held_for(to) + level_of(envelope))
                ? Delivery::delivered
                : Delivery::full;
 }
@@ -243,7 +243,7 @@ Delivery hold(Address to, Envelope* envelope, Limit limit, EffectBuffer& effects
     return outcome;
 }
 
-[[gnu::noinline]] Delivery post_with_care(Address to, Envelope* envelope, Limit limit) noexcept
+[[gnu::noinline]] Delivery post_slow(Address to, Envelope* envelope, Limit limit) noexcept
 {
     EffectBuffer* const effects = this_thread().effects;
     Delivery const outcome =
@@ -285,22 +285,21 @@ bool ends_loop(Cell* sender, Address& full) noexcept
 [[gnu::always_inline]] inline Delivery post_within(Address to, Envelope* envelope,
                                                    Limit limit) noexcept
 {
-    switch (deliver_plainly(to, envelope)) {
-    case Plainly::delivered:
-    case Plainly::delivered_to_few:
+    switch (deliver_fast(to, envelope)) {
+    case FastPath::delivered:
+    case FastPath::delivered_to_few:
         return Delivery::delivered;
-    case Plainly::delivered_to_parked:
+    case FastPath::delivered_to_parked:
         return ready_delivered(*to.cell);
-    case Plainly::not_at_all:
+    case FastPath::not_taken:
         break;
     }
-    return post_with_care(to, envelope, limit);
+    return post_slow(to, envelope, limit);
 }
 
-[[gnu::noinline]] bool post_in_loop_with_care(Address to, Envelope* envelope,
-                                              Address& full) noexcept
+[[gnu::noinline]] bool post_in_loop_slow(Address to, Envelope* envelope, Address& full) noexcept
 {
-    bool const is_full = post_with_care(to, envelope, Limit::policy) == Delivery::overfull;
+    bool const is_full = post_slow(to, envelope, Limit::policy) == Delivery::overfull;
     Cell* const sender = this_thread().cell;
     bool const ends = ends_loop(sender, full);
     if (is_full && pauses_for(sender, to)) {
@@ -310,9 +309,9 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     return ends;
 }
 
-[[gnu::noinline]] void post_from_turn_with_care(Address to, Envelope* envelope) noexcept
+[[gnu::noinline]] void post_from_turn_slow(Address to, Envelope* envelope) noexcept
 {
-    if (post_with_care(to, envelope, Limit::policy) == Delivery::overfull) {
+    if (post_slow(to, envelope, Limit::policy) == Delivery::overfull) {
         pause_before_next_message(to);
     }
 }
@@ -326,32 +325,32 @@ Delivery post(Address to, Envelope* envelope) noexcept
 
 bool post_in_loop(Address to, Envelope* envelope, Address& full) noexcept
 {
-    switch (deliver_plainly(to, envelope)) {
-    case Plainly::delivered:
+    switch (deliver_fast(to, envelope)) {
+    case FastPath::delivered:
         return ends_loop(this_thread().cell, full);
-    case Plainly::delivered_to_few:
+    case FastPath::delivered_to_few:
         return ++this_thread().sent_to_few % few_for_one == 0 &&
                ends_loop(this_thread().cell, full);
-    case Plainly::delivered_to_parked:
+    case FastPath::delivered_to_parked:
         return ready_in_loop(*to.cell, full);
-    case Plainly::not_at_all:
+    case FastPath::not_taken:
         break;
     }
-    return post_in_loop_with_care(to, envelope, full);
+    return post_in_loop_slow(to, envelope, full);
 }
 
 void post_from_turn(Address to, Envelope* envelope) noexcept
 {
-    switch (deliver_plainly(to, envelope)) {
-    case Plainly::delivered:
-    case Plainly::delivered_to_few:
+    switch (deliver_fast(to, envelope)) {
+    case FastPath::delivered:
+    case FastPath::delivered_to_few:
         return;
-    case Plainly::delivered_to_parked:
+    case FastPath::delivered_to_parked:
         return make_ready(*to.cell);
-    case Plainly::not_at_all:
+    case FastPath::not_taken:
         break;
     }
-    post_from_turn_with_care(to, envelope);
+    post_from_turn_slow(to, envelope);
 }
 
 Delivery post_if_capacity(Address to, Envelope* envelope) noexcept
@@ -381,7 +380,7 @@ void forward_message(Cell& cell, Address to) noexcept
     }
 }
 
-void post_request(Address to, Envelope* envelope, AnswerSlot& slot) noexcept
+void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept
 {
     Cell const* const cell = to.cell;
     if (cell != nullptr && cell->phase.load(std::memory_order_relaxed) == Phase::down)

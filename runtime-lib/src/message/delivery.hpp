@@ -1,6 +1,6 @@
 #pragma once
 // Delivery: what `post` and its relatives in janus/detail/address.hpp do, and those that only the
-// runtime may use. The usual way of a message is short: see `deliver_plainly`. Any thread, unless
+// runtime may use. The usual way of a message is short: see `deliver_fast`. Any thread, unless
 // said otherwise.
 
 #include <janus/detail/message/address.hpp>

@@ -14,7 +14,7 @@ namespace janus::detail {
 
 void EffectBuffer::hold_message(Address to, Envelope* envelope, bool is_admitted)
 {
-    AnswerSlot const* const slot = request_slot(envelope->slot);
+    ReplySlot const* const slot = request_slot(envelope->slot);
     if (receivers != nullptr && (slot == nullptr || !slot->operations->is_request)) {
         receivers->add(to);
     }
@@ -47,9 +47,9 @@ std::vector<EffectBuffer::Effect> EffectBuffer::take_all() noexcept
     return std::exchange(effects_, {});
 }
 
-void EffectBuffer::hold_answer(AnswerSlot& slot)
+void EffectBuffer::hold_reply(ReplySlot& slot)
 {
-    slot.state.store(AnswerSlot::held_back, std::memory_order_release);
+    slot.state.store(ReplySlot::held_back, std::memory_order_release);
     slot.owners.fetch_add(1, std::memory_order_relaxed);
     effects_.push_back(Effect{{}, nullptr, &slot});
 }
@@ -74,9 +74,9 @@ void EffectBuffer::release() noexcept
 {
     EffectBuffer* const outer = std::exchange(current().effects, nullptr);
     for (Effect const& effect : take_all()) {
-        if (effect.answer != nullptr) {
-            publish_answer_now(*effect.answer);
-            drop_owner(*effect.answer);
+        if (effect.reply != nullptr) {
+            publish_reply_now(*effect.reply);
+            drop_owner(*effect.reply);
         } else if (effect.is_admitted) {
             post_admitted(effect.to, effect.envelope);
         } else {
@@ -90,11 +90,11 @@ void EffectBuffer::drop(AskError const& reason) noexcept
 {
     EffectBuffer* const outer = std::exchange(current().effects, nullptr);
     for (Effect const& effect : take_all()) {
-        if (effect.answer != nullptr) {
+        if (effect.reply != nullptr) {
             // The stored answer is replaced; nobody has seen it.
-            effect.answer->state.store(AnswerSlot::open, std::memory_order_release);
-            effect.answer->operations->fail(*effect.answer, reason);
-            drop_owner(*effect.answer);
+            effect.reply->state.store(ReplySlot::open, std::memory_order_release);
+            effect.reply->operations->fail(*effect.reply, reason);
+            drop_owner(*effect.reply);
         } else {
             drop_silently(effect.envelope, reason);
         }

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include <janus/detail/message/address.hpp>
-#include <janus/detail/message/answer_slot.hpp>
 #include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 
 namespace janus::detail {
 
@@ -30,7 +30,7 @@ public:
     /// Returns how much the held messages will add to the mailbox of the receiver.
     Level held_for(Address receiver);
     // The answer is stored in the slot but not yet visible. Keeps the slot alive.
-    void hold_answer(AnswerSlot& slot);
+    void hold_reply(ReplySlot& slot);
     // Takes over what another one holds, behind our own.
     void append(EffectBuffer& other);
     // Lets everything out, in order. Any thread.
@@ -45,7 +45,7 @@ private:
     struct Effect {
         Address to;
         Envelope* envelope;
-        AnswerSlot* answer;
+        ReplySlot* reply;
         bool is_admitted = false;
     };
     // Sums for `held_for`, which most turns never need.

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include <janus/detail/message/actor_kind.hpp>
-#include <janus/detail/message/answer_slot.hpp>
 #include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 
 #include "message/delivery.hpp"
 #include "message/marker.hpp"
@@ -19,20 +19,20 @@ constexpr PayloadOperations no_payload = marker_operations("the end of another")
 
 // It travels as a message that was taken back. Mailboxes drop those anyway, so no other message
 // pays for it.
-struct EndMarker final : AnswerSlot {
+struct EndMarker final : ReplySlot {
     EndMarker(Address to, std::unique_ptr<Signal> what)
-        : AnswerSlot(own_operations), watcher(to), signal(std::move(what))
+        : ReplySlot(own_operations), watcher(to), signal(std::move(what))
     {
         abandoned.store(true, std::memory_order_relaxed);
     }
 
-    static void destroy(AnswerSlot* slot) noexcept
+    static void destroy(ReplySlot* slot) noexcept
     {
         std::unique_ptr<EndMarker> const marker(static_cast<EndMarker*>(slot));
         post_signal(marker->watcher, std::move(marker->signal));
     }
 
-    static constexpr AnswerOperations own_operations{[](AnswerSlot&, AskError) {}, &destroy, false};
+    static constexpr ReplyOperations own_operations{[](ReplySlot&, AskError) {}, &destroy, false};
 
     Address watcher;
     std::unique_ptr<Signal> signal;
@@ -42,7 +42,7 @@ struct EndMarker final : AnswerSlot {
 void post_behind(Address mailbox, Address watcher, std::unique_ptr<Signal> signal) noexcept
 {
     auto* const envelope = ::new (allocate_block(sizeof(Envelope))) Envelope(no_payload);
-    AnswerSlot* const marker = new EndMarker(watcher, std::move(signal));
+    ReplySlot* const marker = new EndMarker(watcher, std::move(signal));
     envelope->slot = reinterpret_cast<std::uintptr_t>(marker);
     post_unlimited(mailbox, envelope);
 }

@@ -14,7 +14,7 @@
 namespace janus::detail {
 
 // What the cells of one grain on two nodes say to each other, see placement/route.hpp.
-struct GrainNote {
+struct GrainControl {
     enum Kind : std::uint8_t {
         // To who may be its host.
         subscribe = 1, // asks for a ticket
@@ -24,7 +24,7 @@ struct GrainNote {
         // From there.
         granted,
         redirect, // to `node`; 0: to the store
-        recall,
+        revoke,
         ended, // for `reason`
         // What programs tell a grain.
         activate,
@@ -35,18 +35,18 @@ struct GrainNote {
         // Between a host and the next one, about a mailbox that takes too long to work off.
         offer,
         accept,
-        shipped, // behind its last message
+        transferred, // behind its last message
         arrived,
         // Likewise, about what the grain itself has sent; see Barrier.
         hold,
         holding,
-        go_on,
+        proceed,
         // From the reminder scan to the host: the row shows a reminder that should have fired.
         overdue
     };
 
     std::uint8_t kind = 0;
-    std::uint64_t ticket = 0;
+    std::uint64_t subscription = 0;
     std::uint64_t node = 0;
     std::uint64_t epoch = 0; // of an offer
     ExitReason reason = {};
@@ -68,7 +68,7 @@ public:
     // `protocols`.
     virtual Address find(std::string_view type, std::string key, Protocols const& protocols) = 0;
     virtual GrainName name_of(std::uint32_t generation) = 0;
-    virtual void tell(Address grain, GrainNote note) = 0;
+    virtual void tell(Address grain, GrainControl note) = 0;
     // From the mailbox that the grain had on its former host.
     virtual void inherit(Address grain, OwnedEnvelope message) = 0;
 

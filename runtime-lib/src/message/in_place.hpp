@@ -4,9 +4,9 @@
 // third time in between. Until it is moved out its block is kept, as the next sender links to it.
 // Only in the cell's turn; none is left when the turn ends.
 
-#include <janus/detail/message/answer_slot.hpp>
 #include <janus/detail/message/cell.hpp>
 #include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 
 #include "message/inbox_level.hpp"
 #include "message/observer.hpp"

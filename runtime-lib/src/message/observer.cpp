@@ -8,15 +8,15 @@
 #include "message/actor_trace.hpp"
 #include "message/dead_letter.hpp"
 #include "message/runtime.hpp"
-#include "message/witness.hpp"
+#include "message/simulation_observer.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
 
 void Observer::takes(Cell& cell, Envelope& envelope) noexcept
 {
-    if (witness_ != nullptr) {
-        witness_->takes(cell, envelope);
+    if (sim_observer_ != nullptr) {
+        sim_observer_->takes(cell, envelope);
     }
     if (cell.runtime->observer() == this) { // that of a simulation counts nothing
         std::uint32_t const number = cell.number.load(std::memory_order_relaxed);
@@ -34,8 +34,8 @@ void Observer::takes(Cell& cell, Envelope& envelope) noexcept
 
 void Observer::drops(Envelope const& envelope) noexcept
 {
-    if (witness_ != nullptr) {
-        witness_->drops(envelope);
+    if (sim_observer_ != nullptr) {
+        sim_observer_->drops(envelope);
     }
 }
 

@@ -15,12 +15,12 @@
 
 namespace janus::detail {
 
-class Witness;
+class SimulationObserver;
 struct Envelope;
 
 class Observer {
 public:
-    explicit Observer(Witness* witness) : witness_(witness) {}
+    explicit Observer(SimulationObserver* sim_observer) : sim_observer_(sim_observer) {}
 
     // Within the actor's turn: it takes this message.
     void takes(Cell& cell, Envelope& envelope) noexcept;
@@ -42,7 +42,7 @@ private:
     Shard& shard_of(std::uint32_t number) { return shards_[number % shards_.size()]; }
     Shard const& shard_of(std::uint32_t number) const { return shards_[number % shards_.size()]; }
 
-    Witness* const witness_; // mostly null
+    SimulationObserver* const sim_observer_; // mostly null
     std::array<Shard, 16> shards_;
     std::atomic<std::uint32_t> turns_{0};
 };

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include <janus/detail/message/actor_kind.hpp>
-#include <janus/detail/message/answer_slot.hpp>
 #include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 #include <janus/mailbox.hpp>
 
 #include "message/actor_life.hpp"
@@ -16,8 +16,8 @@
 #include "message/inbox_level.hpp"
 #include "message/marker.hpp"
 #include "message/observer.hpp"
+#include "message/overflow.hpp"
 #include "message/runtime.hpp"
-#include "message/surplus.hpp"
 #include "platform/prefetch.hpp"
 #include "scheduler/this_thread.hpp"
 #include "scheduler/worker.hpp"
@@ -48,8 +48,8 @@ inline void fetch_soon(Envelope const* envelope) noexcept
 // before. Returns the one to go on with.
 [[gnu::noinline]] Envelope* take_foreign(Cell& cell, Envelope* envelope) noexcept
 {
-    if (is_surplus(*envelope)) {
-        return open_surplus(cell, envelope);
+    if (is_overflow_marker(*envelope)) {
+        return open_overflow(cell, envelope);
     }
     Envelope* const older = envelope->next;
     count_left(cell, *envelope);
@@ -71,8 +71,8 @@ inline void fetch_soon(Envelope const* envelope) noexcept
                                              std::memory_order_relaxed)) {
     }
     for (Envelope* envelope = newest(word); envelope != nullptr;) {
-        if (is_surplus(*envelope)) {
-            envelope = open_surplus(cell, envelope);
+        if (is_overflow_marker(*envelope)) {
+            envelope = open_overflow(cell, envelope);
             continue;
         }
         Envelope* const dropped = std::exchange(envelope, envelope->next);
@@ -286,12 +286,12 @@ inline Envelope* take_wanted(Cell& cell) noexcept
                : nullptr;
 }
 
-[[gnu::noinline]] Envelope* begin_receive_with_care(Cell& cell) noexcept
+[[gnu::noinline]] Envelope* begin_receive_slow(Cell& cell) noexcept
 {
     return may_receive(cell) ? take_wanted(cell) : nullptr;
 }
 
-[[gnu::noinline]] Envelope* begin_next_with_care(Cell& cell) noexcept
+[[gnu::noinline]] Envelope* begin_next_slow(Cell& cell) noexcept
 {
     if (!may_receive(cell)) {
         return nullptr;
@@ -314,7 +314,7 @@ Envelope* begin_receive(Cell& cell) noexcept
             return taken;
         }
     }
-    return begin_receive_with_care(cell);
+    return begin_receive_slow(cell);
 }
 
 Envelope* begin_next(Cell& cell) noexcept
@@ -327,30 +327,30 @@ Envelope* begin_next(Cell& cell) noexcept
                                         reinterpret_cast<std::uintptr_t>(cell.in_place)) {
         return nullptr; // nothing has come meanwhile
     }
-    return begin_next_with_care(cell);
+    return begin_next_slow(cell);
 }
 
 void complete_message(Cell& cell) noexcept
 {
     std::uintptr_t const request = std::exchange(cell.request, 0);
-    AnswerSlot* const slot = request_slot(request);
+    ReplySlot* const slot = request_slot(request);
     if (!is_acknowledged(request)) {
         drop_owner(*slot);
         return;
     }
-    if (slot->state.load(std::memory_order_relaxed) == AnswerSlot::open && begin_answer(*slot)) {
-        static_cast<AnswerOf<void>*>(slot)->result.emplace(Unit{});
-        publish_answer(*slot);
+    if (slot->state.load(std::memory_order_relaxed) == ReplySlot::open && begin_reply(*slot)) {
+        static_cast<ReplySlotOf<void>*>(slot)->result.emplace(Unit{});
+        publish_reply(*slot);
     }
     drop_sender(*slot);
 }
 
-AnswerSlot* share_acknowledgement(Cell& cell) noexcept
+ReplySlot* share_acknowledgement(Cell& cell) noexcept
 {
     if (!is_acknowledged(cell.request)) {
         return nullptr;
     }
-    AnswerSlot* const slot = request_slot(cell.request);
+    ReplySlot* const slot = request_slot(cell.request);
     add_sender(*slot);
     return slot;
 }

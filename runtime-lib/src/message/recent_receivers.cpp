@@ -9,8 +9,8 @@ namespace janus::detail {
 
 void RecentReceivers::add(Address receiver)
 {
-    constexpr std::size_t most_held = 4'096; // the commits of a busy grain follow without a gap
-    if (held_.size() == most_held) {
+    constexpr std::size_t max_held = 4'096; // the commits of a busy grain follow without a gap
+    if (held_.size() == max_held) {
         note_released();
     }
     if ((is_elsewhere(receiver) || receiver.is_grain()) &&
@@ -52,7 +52,7 @@ std::vector<Address> RecentReceivers::take()
 void RecentReceivers::forget_arrived()
 {
     std::erase_if(last_, [this](auto const& one) {
-        return runtime_.coarse_milliseconds() - one.second.at > longest_way;
+        return runtime_.coarse_milliseconds() - one.second.at > max_transit_ms;
     });
     kept_ = last_.size();
 }

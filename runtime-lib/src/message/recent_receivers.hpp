@@ -12,7 +12,7 @@ namespace janus::detail {
 class RecentReceivers {
 public:
     // Milliseconds after which a message counts as arrived.
-    static constexpr std::int64_t longest_way = 1'000;
+    static constexpr std::int64_t max_transit_ms = 1'000;
 
     explicit RecentReceivers(Runtime& runtime) : runtime_(runtime) {}
 

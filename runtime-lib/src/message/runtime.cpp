@@ -25,10 +25,10 @@ Runtime::Runtime(Settings const& settings, ActorLife& life)
     : Scheduler(settings), sockets(settings.seams.sockets), life_(life),
       random_(settings.seams.random != nullptr ? settings.seams.random : &real_random_),
       tracer_(settings.seams.tracer), faults_(settings.seams.faults),
-      witness_(settings.seams.witness),
+      sim_observer_(settings.seams.sim_observer),
       output_(settings.seams.output != nullptr ? *settings.seams.output : process_output()),
       files_(settings.seams.files != nullptr ? *settings.seams.files : machine_files()),
-      observer_(settings.observe || tracer_ != nullptr ? std::make_unique<Observer>(witness_)
+      observer_(settings.observe || tracer_ != nullptr ? std::make_unique<Observer>(sim_observer_)
                                                        : nullptr)
 {
     show_to_debugger(*this);
@@ -213,7 +213,7 @@ void Runtime::wait_for_end(Cell& cell)
     run_waiters_.push_back(&cell);
 }
 
-bool Runtime::somebody_waits_for_end() noexcept
+bool Runtime::has_end_waiter() noexcept
 {
     LockGuard guard(idle_lock_);
     return !run_waiters_.empty();

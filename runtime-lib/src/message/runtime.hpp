@@ -12,8 +12,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include <janus/detail/message/answer_slot.hpp>
 #include <janus/detail/message/cell.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 #include <janus/list.hpp>
 #include <janus/seams.hpp>
 #include <janus/string.hpp>
@@ -33,7 +33,7 @@ class NodeNetwork;
 class Observer;
 class RootSupervisors;
 
-class Runtime final : public Scheduler, public AnswerListener {
+class Runtime final : public Scheduler, public ReplyListener {
 public:
     struct Settings : Scheduler::Settings {
         bool observe = false; // count what actors do
@@ -73,13 +73,13 @@ public:
     void release_waiting_senders(Cell& target) noexcept;
 
     Random& random() noexcept { return *random_; }
-    Tracer* tracer() noexcept { return tracer_; }             // mostly null
-    Observer* observer() noexcept { return observer_.get(); } // mostly null
-    Faults* faults() noexcept { return faults_; }             // null but in simulations
-    Witness* witness() noexcept { return witness_; }          // likewise
-    bool strikes(Faults::Site site) noexcept
+    Tracer* tracer() noexcept { return tracer_; }                         // mostly null
+    Observer* observer() noexcept { return observer_.get(); }             // mostly null
+    Faults* faults() noexcept { return faults_; }                         // null but in simulations
+    SimulationObserver* sim_observer() noexcept { return sim_observer_; } // likewise
+    bool should_inject(Faults::Site site) noexcept
     {
-        return faults_ != nullptr && faults_->strikes(site);
+        return faults_ != nullptr && faults_->should_inject(site);
     }
     ActorLife& life() noexcept { return life_; }
     Output& output() noexcept { return output_; }
@@ -96,7 +96,7 @@ public:
     bool must_cancel_main() const noexcept { return cancel_main_.load(std::memory_order_acquire); }
     // Wakes `cell` when `is_ending` has become true; look again after this call.
     void wait_for_end(Cell& cell);
-    bool somebody_waits_for_end() noexcept;
+    bool has_end_waiter() noexcept;
     bool has_root_failed() const noexcept { return root_failed_.load(std::memory_order_acquire); }
 
     // -- of the layers above; set once, by the system
@@ -148,7 +148,7 @@ private:
     Random* random_;
     Tracer* const tracer_;
     Faults* const faults_;
-    Witness* const witness_;
+    SimulationObserver* const sim_observer_;
     Output& output_;
     FileSystem& files_;
     std::unique_ptr<Observer> observer_;

@@ -3,16 +3,16 @@
 
 #include <memory>
 
-#include <janus/detail/message/answer_slot.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 
 namespace janus::detail {
 
 struct DropOwner {
-    void operator()(AnswerSlot* slot) const noexcept { drop_owner(*slot); }
+    void operator()(ReplySlot* slot) const noexcept { drop_owner(*slot); }
 };
-using SharedRequest = std::unique_ptr<AnswerSlot, DropOwner>;
+using SharedRequest = std::unique_ptr<ReplySlot, DropOwner>;
 
-inline SharedRequest share(AnswerSlot& slot) noexcept
+inline SharedRequest share(ReplySlot& slot) noexcept
 {
     slot.owners.fetch_add(1, std::memory_order_relaxed);
     return SharedRequest(&slot);

@@ -16,25 +16,25 @@ class Call;
 
 struct Signal : Pooled {
     enum class Kind : std::uint8_t {
-        start,      // from the supervisor: make a new incarnation
-        stop,       // no new messages; end when those queued are handled
-        halt,       // from the supervisor: end after the running message, keep the mailbox
-        hurry,      // a stop will come, or to a task: has come; see `lose_patience`
-        kill,       // end now
-        discard,    // from the supervisor: the cell is not needed any more
-        started,    // to the supervisor: on_start has returned
-        exited,     // to the supervisor: the incarnation is over
-        monitor,    // tell `from` when this actor ends
-        demonitor,  //
-        link,       // couple this actor with `from`
-        unlink,     //
-        down,       // the actor `pid`, which `monitor` is about, ended
-        exit,       // the linked actor `pid` ended
-        reached,    // the messages that came before the end marker `marker` are handled
-        trim,       // drop the oldest messages that are too many
-        call,       // run `work` in the cell's turn
-        interleave, // handle `envelope`, though another message waits
-        forward     // to a peer: `envelope` is for the actor `to` over there
+        start,       // from the supervisor: make a new incarnation
+        stop,        // no new messages; end when those queued are handled
+        halt,        // from the supervisor: end after the running message, keep the mailbox
+        notify_stop, // a stop will come, or to a task: has come; see `begin_stop_grace`
+        kill,        // end now
+        discard,     // from the supervisor: the cell is not needed any more
+        started,     // to the supervisor: on_start has returned
+        exited,      // to the supervisor: the incarnation is over
+        monitor,     // tell `from` when this actor ends
+        demonitor,   //
+        link,        // couple this actor with `from`
+        unlink,      //
+        down,        // the actor `pid`, which `monitor` is about, ended
+        exit,        // the linked actor `pid` ended
+        reached,     // the messages that came before the end marker `marker` are handled
+        trim,        // drop the oldest messages that are too many
+        call,        // run `work` in the cell's turn
+        interleave,  // handle `envelope`, though another message waits
+        forward      // to a peer: `envelope` is for the actor `to` over there
     };
 
     explicit Signal(Kind what) : kind(what) {}
@@ -46,7 +46,7 @@ struct Signal : Pooled {
     Pid pid;
     std::uint64_t monitor = 0; // which one it is about
     std::uint64_t marker = 0;  // of `down` and `reached`; 0 is none
-    std::int64_t due = 0;      // of `halt` and `hurry`: when the actor is ended anyhow
+    std::int64_t due = 0;      // of `halt` and `notify_stop`: when the actor is ended anyhow
     ExitReason reason;
     std::shared_ptr<Call> work; // what `start` and `call` do
     Envelope* envelope = nullptr;

@@ -6,7 +6,7 @@
 
 #include <janus/detail/actor/activation.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "net/flusher.hpp"
 #include "transport/tcp_net.hpp"
@@ -204,9 +204,10 @@ void Network::stop()
 
 Task<> earlier_turns_stored()
 {
-    Extras const* const extras = current_cell().extras;
-    if (extras != nullptr && extras->grain != nullptr) {
-        WaitUntil storing(no_deadline, [extras] { return !extras->grain->has_unstored_turns(); });
+    ColdState const* const cold_state = current_cell().cold_state;
+    if (cold_state != nullptr && cold_state->grain != nullptr) {
+        WaitUntil storing(no_deadline,
+                          [cold_state] { return !cold_state->grain->has_unstored_turns(); });
         co_await storing;
     }
 }

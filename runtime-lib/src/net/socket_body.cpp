@@ -1,6 +1,6 @@
 #include "net/socket_body.hpp"
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/signal_body.hpp"
 #include "message/backpressure.hpp"
 #include "message/delivery.hpp"
@@ -25,7 +25,7 @@ struct Window {
     std::atomic<bool> is_watched{false};
 };
 
-class Acknowledgement final : public AnswerListener, public Pooled {
+class Acknowledgement final : public ReplyListener, public Pooled {
 public:
     Acknowledgement(std::shared_ptr<Window> window, Envelope& event)
         : window_(std::move(window)), bytes_(event.weight * weight_unit)
@@ -52,7 +52,7 @@ public:
 private:
     std::shared_ptr<Window> const window_;
     std::size_t const bytes_;
-    AnswerSlot* const slot_ = new AnswerOf<void>;
+    ReplySlot* const slot_ = new ReplySlotOf<void>;
 };
 
 class SocketBody final : public SignalBody {
@@ -96,7 +96,7 @@ public:
         } else if (signal->kind == Kind::call) {
             signal->work->run(cell());
         } else if (signal->kind == Kind::monitor) {
-            extras_of(cell()).monitors.emplace(signal->monitor, signal->from);
+            cold_state_of(cell()).monitors.emplace(signal->monitor, signal->from);
         } else if (signal->kind == Kind::down) {
             owner_has_ended(signal->reason);
         } else if (signal->kind == Kind::halt) {

@@ -30,7 +30,7 @@ public:
           deadline_(deadline), holds_(std::move(holds))
     {}
 
-    bool await_ready() const { return may_go_on(cell_) && (has_held_ = holds_()); }
+    bool await_ready() const { return may_continue(cell_) && (has_held_ = holds_()); }
     void await_suspend(std::coroutine_handle<> caller) noexcept
     {
         if (deadline_ != no_deadline) {

@@ -9,8 +9,8 @@
 #include <janus/system.hpp>
 #include <janus/task.hpp>
 
-#include "actor/extras.hpp"
-#include "actor/patience.hpp"
+#include "actor/cold_state.hpp"
+#include "actor/stop_grace.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -48,7 +48,7 @@ private:
     // We have been told of its end, which comes before its reference is dead.
     bool is_gone() const noexcept
     {
-        auto const& watching = extras_of(current_cell()).watching;
+        auto const& watching = cold_state_of(current_cell()).watching;
         return std::none_of(watching.begin(), watching.end(), [this](auto const& watched) {
             return watched.second.target == actor_;
         });
@@ -90,7 +90,7 @@ Task<bool> wait_for_end(Address actor)
         bool const gone = co_await ending;
         if (gone) {
             // Nobody takes these notices, and there is one for each actor.
-            extras_of(current_cell()).postponed.clear();
+            cold_state_of(current_cell()).postponed.clear();
             co_return true;
         }
         if (runtime.is_stuck(*actor.cell) || (runtime.has_stuck_turn() && waited > timeout)) {
@@ -106,7 +106,7 @@ void hurry_grains(Runtime& runtime)
     runtime.for_each_cell([limit](Cell& cell) {
         if (cell.owner.load(std::memory_order_relaxed) == Owner::grain &&
             cell.phase.load(std::memory_order_relaxed) != Phase::asleep) {
-            post_hurry(address_of(cell), limit);
+            post_stop_notice(address_of(cell), limit);
         }
     });
 }

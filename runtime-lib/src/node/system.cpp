@@ -4,7 +4,7 @@
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/values/panic.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "grain/reminder_scan.hpp"
 #include "message/observer.hpp"
@@ -41,7 +41,7 @@ Address start_function(Runtime& runtime, Behaviour behaviour, bool is_background
     cell.idleness.store(in_background,
                         std::memory_order_relaxed); // `main` handles no message
     cell.owner.store(Owner::function, std::memory_order_relaxed);
-    extras_of(cell).ends_with_program = !is_background;
+    cold_state_of(cell).ends_with_program = !is_background;
     if (!is_background) {
         share_variables(cell);
     }

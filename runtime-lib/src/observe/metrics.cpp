@@ -20,8 +20,8 @@ Metrics::Metrics()
                 {MetricLabel{"reason", {"proof", "votes", "silence", "operator"}}}),
       probe_duration(registry_, "janus_probe_duration_seconds",
                      "Round-trip time of the probes that this node sends to other members."),
-      promises_missing(registry_, "janus_lease_grants_missing",
-                       "Members from which this node has no current lease grant."),
+      lease_grants_missing(registry_, "janus_lease_grants_missing",
+                           "Members from which this node has no current lease grant."),
       held_turns(registry_, "janus_lease_waits_total",
                  "Times that a grain had to wait because this node's lease had lapsed."),
       store_contact_age(registry_, "janus_store_contact_age_seconds",
@@ -41,8 +41,8 @@ Metrics::Metrics()
                  "Attempts to migrate a grain away from this node.",
                  {MetricLabel{"reason", {"drain", "fill", "requested"}},
                   MetricLabel{"outcome", {"moved", "busy", "failed"}}}),
-      move_frozen(registry_, "janus_migration_frozen_seconds",
-                  "Time for which a migration holds back new messages to its grain."),
+      migration_frozen(registry_, "janus_migration_frozen_seconds",
+                       "Time for which a migration holds back new messages to its grain."),
       reminder_delay(registry_, "janus_reminder_delay_seconds",
                      "Time from when a reminder is due until it fires.")
 {}

@@ -23,7 +23,7 @@ public:
     GaugeMetric<0> view_version;
     CounterMetric<1> evictions; ///< by reason
     HistogramMetric probe_duration;
-    GaugeMetric<0> promises_missing;
+    GaugeMetric<0> lease_grants_missing;
     CounterMetric<0> held_turns;
 
     GaugeMetric<0> store_contact_age;
@@ -34,7 +34,7 @@ public:
     GaugeMetric<1> grains;        ///< by type
     CounterMetric<2> activations; ///< by type and outcome
     CounterMetric<2> migrations;  ///< by reason and outcome
-    HistogramMetric move_frozen;
+    HistogramMetric migration_frozen;
     HistogramMetric reminder_delay;
 };
 

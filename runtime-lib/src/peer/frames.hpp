@@ -164,13 +164,13 @@ struct SignalFrame {
 struct ControlFrame {
     static constexpr FrameKind kind = FrameKind::note;
     ActorName grain;
-    GrainNote note;
+    GrainControl note;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("grain", grain);
         archive& boost::serialization::make_nvp("kind", note.kind);
-        archive& boost::serialization::make_nvp("ticket", note.ticket);
+        archive& boost::serialization::make_nvp("ticket", note.subscription);
         archive& boost::serialization::make_nvp("node", note.node);
         archive& boost::serialization::make_nvp("epoch", note.epoch);
         archive& boost::serialization::make_nvp("reason", note.reason);

@@ -39,7 +39,7 @@ public:
 
     // -- in its own turn
     void send_message(Address to, Envelope* envelope, std::int64_t delay = 0);
-    void tell(Address grain, GrainNote note);
+    void tell(Address grain, GrainControl note);
     void keep_until_acked(std::shared_ptr<void const> token);
     void joined(std::string address);
     void lost();

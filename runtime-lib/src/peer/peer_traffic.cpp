@@ -8,7 +8,7 @@
 #include "message/dead_letter.hpp"
 #include "message/grain_directory.hpp"
 #include "message/receiving.hpp"
-#include "message/witness.hpp"
+#include "message/simulation_observer.hpp"
 #include "peer/peer.hpp"
 #include "peer/remote_chain.hpp"
 #include "wire/message_types.hpp"
@@ -56,12 +56,12 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
             " cannot leave this node: " + message.reason);
         return drop_silently(envelope, AskError{AskError::Unhandled{}});
     }
-    if (Witness* const witness = cell().runtime->witness()) [[unlikely]] {
-        witness->departs({self_, node_, to, *envelope, message.bytes, delay});
+    if (SimulationObserver* const sim_observer = cell().runtime->sim_observer()) [[unlikely]] {
+        sim_observer->departs({self_, node_, to, *envelope, message.bytes, delay});
     }
     is_awaited_ = is_awaited_ || !message.calls.empty();
     keep_calls(std::move(message.calls));
-    AnswerSlot* const request = request_slot(envelope->slot);
+    ReplySlot* const request = request_slot(envelope->slot);
     if (request != nullptr && request->operations->is_request) {
         // The asker gives up, then looks whom to tell; we do it in the other order.
         request->handler.store(&cell());
@@ -73,7 +73,7 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
     if (!is_bulk && to == sent_.to && message.type == sent_.type && callers == sent_.head.callers &&
         delay == sent_.head.delay) {
         reliable_link_.send_message({}, message.bytes);
-        if (request == nullptr && cell().runtime->strikes(Faults::Site::bug_delivers_twice)) {
+        if (request == nullptr && cell().runtime->should_inject(Faults::Site::bug_delivers_twice)) {
             reliable_link_.send_message({}, message.bytes);
         }
     } else {
@@ -89,7 +89,7 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
     drop_silently(envelope, AskError{AskError::NoReply{}});
 }
 
-void Peer::tell(Address grain, GrainNote note)
+void Peer::tell(Address grain, GrainControl note)
 {
     if (state_ == State::member) {
         send_frame(grain, to_frame(ControlFrame{references_.export_actor(grain), std::move(note)}));
@@ -105,7 +105,7 @@ void Peer::answer(std::uint64_t call, EncodedReply answer)
         ReplyFrame const frame{call, Bytes(answer.bytes)};
         answer.bytes.size() > BulkLane::piece ? bulk_.add(BulkLane::caller, to_frame(frame))
                                               : reliable_link_.send(frame);
-        if (cell().runtime->strikes(Faults::Site::bug_answers_twice)) {
+        if (cell().runtime->should_inject(Faults::Site::bug_replies_twice)) {
             reliable_link_.send(frame);
         }
     }
@@ -188,7 +188,7 @@ void Peer::lost()
         call.fail(AskError{AskError::NodeLost{}});
     }
     for (auto const& [number, watch] : std::exchange(watching_, {})) {
-        if (!cell().runtime->strikes(Faults::Site::bug_forgets_monitor)) {
+        if (!cell().runtime->should_inject(Faults::Site::bug_forgets_monitor)) {
             post_signal_about(watch.watcher, Signal::Kind::down, watch.target, number, node_lost());
         }
     }
@@ -244,11 +244,11 @@ void Peer::on_message(std::string_view frame)
     }
     DecodedMessage const message = decode_message(content, *type, references_);
     if (message.envelope != nullptr) {
-        if (AnswerSlot* const request = request_slot(message.envelope->slot)) {
+        if (ReplySlot* const request = request_slot(message.envelope->slot)) {
             requests_.emplace(message.call, share(*request));
         }
-        if (Witness* const witness = cell().runtime->witness()) [[unlikely]] {
-            witness->arrives({node_, self_, to, *message.envelope, content, head.delay});
+        if (SimulationObserver* const sim_observer = cell().runtime->sim_observer()) [[unlikely]] {
+            sim_observer->arrives({node_, self_, to, *message.envelope, content, head.delay});
         }
         deliver(message.envelope);
     } else {
@@ -259,7 +259,7 @@ void Peer::on_message(std::string_view frame)
 
 void Peer::deliver(Envelope* envelope)
 {
-    AnswerSlot* const request = request_slot(envelope->slot);
+    ReplySlot* const request = request_slot(envelope->slot);
     if (request != nullptr) {
         import_callers(*request, received_.head.callers, references_);
     }
@@ -271,7 +271,7 @@ void Peer::deliver(Envelope* envelope)
                delay > 0) {
         resume_timer(received_.to, {{envelope, {}}, now_milliseconds(cell()) + delay});
     } else if (post(received_.to, envelope) == Delivery::overfull &&
-               !cell().runtime->strikes(Faults::Site::bug_hides_full_mailbox)) {
+               !cell().runtime->should_inject(Faults::Site::bug_hides_full_mailbox)) {
         report_full(received_.to, received_.head.to);
     }
 }

@@ -38,7 +38,7 @@ void Peers::begin_as(NodeId self)
     }
 }
 
-void Peers::tell(Address grain, GrainNote note)
+void Peers::tell(Address grain, GrainControl note)
 {
     post_to_peer(*grain.cell,
                  [grain, note = std::move(note)](Peer& peer) { peer.tell(grain, note); });

@@ -9,21 +9,21 @@ namespace {
 constexpr std::int64_t max_chain_length = 64; // a longer cycle ends by its time-out
 
 // It has a waiter only on that one's own node, where a request to it will end up.
-struct RemoteLink final : AnswerSlot {
-    static void destroy(AnswerSlot* slot) noexcept { delete static_cast<RemoteLink*>(slot); }
-    static constexpr AnswerOperations own_operations{nullptr, &destroy, false};
+struct RemoteLink final : ReplySlot {
+    static void destroy(ReplySlot* slot) noexcept { delete static_cast<RemoteLink*>(slot); }
+    static constexpr ReplyOperations own_operations{nullptr, &destroy, false};
 
-    explicit RemoteLink(ActorName caller) : AnswerSlot(own_operations), name(std::move(caller)) {}
+    explicit RemoteLink(ActorName caller) : ReplySlot(own_operations), name(std::move(caller)) {}
     ActorName const name;
 };
 
 } // namespace
 
-List<ActorName> export_callers(AnswerSlot const& request, ReferenceTable& table)
+List<ActorName> export_callers(ReplySlot const& request, ReferenceTable& table)
 {
     List<ActorName> callers;
-    for (AnswerSlot const* link = &request;
-         link != nullptr && !link->is_answered() && callers.len() < max_chain_length;
+    for (ReplySlot const* link = &request;
+         link != nullptr && !link->has_reply() && callers.len() < max_chain_length;
          link = link->parent) {
         if (link->operations == &RemoteLink::own_operations) {
             callers.push(static_cast<RemoteLink const*>(link)->name);
@@ -39,7 +39,7 @@ List<ActorName> export_callers(AnswerSlot const& request, ReferenceTable& table)
     return callers;
 }
 
-void import_callers(AnswerSlot& request, List<ActorName> const& callers, ReferenceTable& table)
+void import_callers(ReplySlot& request, List<ActorName> const& callers, ReferenceTable& table)
 {
     for (std::int64_t i = std::min(callers.len(), max_chain_length); i-- > 0;) {
         auto* const link = new RemoteLink(callers[i]);

@@ -1,6 +1,6 @@
 #include "placement/balancer.hpp"
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "placement/route.hpp"
 
 namespace janus::detail {
@@ -10,9 +10,9 @@ namespace {
 // For a move that nobody has asked for.
 bool can_migrate_transparently(GrainActivation const& grain)
 {
-    Extras const& extras = *grain.cell().extras;
+    ColdState const& cold_state = *grain.cell().cold_state;
     return grain.type().can_move && !(grain.is_awake() && grain.type().has_transient) &&
-           extras.watching.empty() && extras.links.empty() && !extras.loose_tasks;
+           cold_state.watching.empty() && cold_state.links.empty() && !cold_state.loose_tasks;
 }
 
 } // namespace
@@ -88,7 +88,7 @@ void Balancer::handle_command(ClusterSettings const& settings)
         Address const grain = placement_.host.find(type.view(), std::string(key.view()), {});
         post_to_route(grain, [to = target](Route& route) {
             if (route.grain().type().can_move) {
-                route.take({.kind = GrainNote::move, .node = to});
+                route.take({.kind = GrainControl::move, .node = to});
             }
         });
     }

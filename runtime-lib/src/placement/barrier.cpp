@@ -9,7 +9,7 @@ Barrier::Barrier(RouteContext& context, Migration const& move,
     : context_(context), hold_{move.target, context.placement.peers.new_number()},
       begun_(move.begun)
 {
-    context_.tell(hold_, {GrainNote::hold});
+    context_.tell(hold_, {GrainControl::hold});
     Token const token(&context_.cell, [](Cell* cell) { wake(*cell); });
     tokens_ = token;
     for (Address const receiver : receivers) {
@@ -21,9 +21,9 @@ Barrier::Barrier(RouteContext& context, Migration const& move,
     }
 }
 
-void Barrier::on_reply(GrainNote const& note)
+void Barrier::on_reply(GrainControl const& note)
 {
-    is_held_ = is_held_ || hold_ == SubscriptionId{note.from, note.ticket};
+    is_held_ = is_held_ || hold_ == SubscriptionId{note.from, note.subscription};
 }
 
 bool Barrier::tries_to_end()
@@ -32,7 +32,7 @@ bool Barrier::tries_to_end()
         context_.wake_within(limit_ - context_.now());
         return false;
     }
-    context_.tell(hold_, {GrainNote::go_on});
+    context_.tell(hold_, {GrainControl::proceed});
     return true;
 }
 

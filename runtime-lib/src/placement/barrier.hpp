@@ -23,7 +23,7 @@ public:
         return move.begun == begun_ && move.target == hold_.node;
     }
     // The next host's `holding`.
-    void on_reply(GrainNote const& note);
+    void on_reply(GrainControl const& note);
     // The row may be given away.
     bool is_held() const { return is_held_; }
     // True: the next host has been told to go on.
@@ -33,7 +33,7 @@ private:
     RouteContext& context_;
     SubscriptionId const hold_;
     std::int64_t const begun_;
-    std::int64_t const limit_ = context_.now() + RecentReceivers::longest_way;
+    std::int64_t const limit_ = context_.now() + RecentReceivers::max_transit_ms;
     std::shared_ptr<void const> const migration_ =
         context_.placement.migrations; // a drain waits for it
     std::weak_ptr<void const> tokens_;

@@ -65,23 +65,24 @@ void Hosting::load(StoreKey key, Store::Loaded done)
     });
 }
 
-void Hosting::grant(SubscriptionId ticket)
+void Hosting::grant(SubscriptionId subscription)
 {
     forget_lost_subscribers(); // they would pile up
     has_granted_ = true;
-    subscribers_.push_back({ticket});
-    context_.tell(ticket, {GrainNote::granted});
+    subscribers_.push_back({subscription});
+    context_.tell(subscription, {GrainControl::granted});
 }
 
-void Hosting::unsubscribe(SubscriptionId ticket)
+void Hosting::unsubscribe(SubscriptionId subscription)
 {
-    std::erase_if(subscribers_, [&](Subscriber const& holder) { return holder.ticket == ticket; });
+    std::erase_if(subscribers_,
+                  [&](Subscriber const& holder) { return holder.subscription == subscription; });
 }
 
-void Hosting::add_watcher(SubscriptionId ticket)
+void Hosting::add_watcher(SubscriptionId subscription)
 {
     for (Subscriber& holder : subscribers_) {
-        holder.watches = holder.watches || holder.ticket == ticket;
+        holder.watches = holder.watches || holder.subscription == subscription;
     }
 }
 
@@ -89,29 +90,29 @@ void Hosting::ended(ExitReason const& reason)
 {
     for (Subscriber& holder : subscribers_) {
         if (std::exchange(holder.watches, false)) {
-            context_.tell(holder.ticket, {.kind = GrainNote::ended, .reason = reason});
+            context_.tell(holder.subscription, {.kind = GrainControl::ended, .reason = reason});
         }
     }
 }
 
-void Hosting::recall()
+void Hosting::revoke()
 {
     for (Subscriber const& holder : subscribers_) {
-        context_.tell(holder.ticket, {GrainNote::recall});
+        context_.tell(holder.subscription, {GrainControl::revoke});
     }
 }
 
 void Hosting::revoke_once()
 {
     if (!std::exchange(has_revoked_permanently_, true)) {
-        recall();
+        revoke();
     }
 }
 
 void Hosting::forget_lost_subscribers()
 {
     std::erase_if(subscribers_, [this](Subscriber const& holder) {
-        return is_node_lost(context_.on(holder.ticket.node));
+        return is_node_lost(context_.on(holder.subscription.node));
     });
 }
 
@@ -141,7 +142,7 @@ void Hosting::begin(Migration move)
     transfer_state_ = TransferState::none;
     offer_ = {};
     progress_ = context_.now();
-    recall();
+    revoke();
 }
 
 void Hosting::check_migration_timeout()
@@ -179,7 +180,7 @@ bool Hosting::must_leave()
         return is_leaving();
     }
     if (stage_ == Stage::revoking) {
-        if (has_subscribers() && !context_.runtime.strikes(Faults::Site::bug_leaves_early)) {
+        if (has_subscribers() && !context_.runtime.should_inject(Faults::Site::bug_leaves_early)) {
             return false;
         }
         // What comes after this is from this node, and can follow the grain.
@@ -194,19 +195,19 @@ bool Hosting::must_leave()
         migration_->was_awake = context_.grain.is_awake();
     } else if (transfer_state_ == TransferState::none &&
                (context_.runtime.elapsed_nanoseconds() - migration_->begun > grace_period ||
-                context_.runtime.strikes(Faults::Site::mailbox_is_long))) {
+                context_.runtime.should_inject(Faults::Site::mailbox_is_long))) {
         transfer_state_ = TransferState::offered;
         offer_ = {migration_->target, context_.placement.peers.new_number()};
-        context_.tell(offer_, {.kind = GrainNote::offer, .epoch = epoch_});
+        context_.tell(offer_, {.kind = GrainControl::offer, .epoch = epoch_});
     }
     return is_leaving();
 }
 
-void Hosting::on_reply(GrainNote const& note)
+void Hosting::on_reply(GrainControl const& note)
 {
-    if (offer_ == SubscriptionId{note.from, note.ticket}) {
+    if (offer_ == SubscriptionId{note.from, note.subscription}) {
         transfer_state_ =
-            note.kind == GrainNote::accept ? TransferState::accepted : TransferState::arrived;
+            note.kind == GrainControl::accept ? TransferState::accepted : TransferState::arrived;
     }
 }
 
@@ -218,12 +219,12 @@ bool Hosting::transfer_mailbox()
         while (cell.queue != nullptr && has_message(cell)) {
             OwnedEnvelope message(std::exchange(cell.queue, cell.queue->next));
             count_out(cell, *message);
-            if (AnswerSlot* const request = request_slot(message->slot)) {
+            if (ReplySlot* const request = request_slot(message->slot)) {
                 context_.placement.relay(*request);
             }
             context_.placement.peers.transfer_message(target, std::move(message));
         }
-        context_.tell(offer_, {GrainNote::shipped});
+        context_.tell(offer_, {GrainControl::transferred});
         transfer_state_ = TransferState::sent;
         migration_->has_transferred_mailbox = true;
     }

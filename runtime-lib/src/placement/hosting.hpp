@@ -36,10 +36,10 @@ public:
     // The row has turned out to name another node.
     bool is_lost() const { return is_lost_->load(std::memory_order_acquire); }
 
-    void grant(SubscriptionId ticket);
-    void unsubscribe(SubscriptionId ticket);
-    void add_watcher(SubscriptionId ticket);
-    void recall();
+    void grant(SubscriptionId subscription);
+    void unsubscribe(SubscriptionId subscription);
+    void add_watcher(SubscriptionId subscription);
+    void revoke();
     void revoke_once();
     bool has_subscribers();
     // What is in the mailbox now is handled or shipped before any move, as that of other nodes is.
@@ -57,7 +57,7 @@ public:
     // Once it has left: false until the target has what is left in the mailbox.
     bool transfer_mailbox();
     // The target's `accept` or `arrived`.
-    void on_reply(GrainNote const& note);
+    void on_reply(GrainControl const& note);
 
     // The messages of the timers that on_activate has set, and will set on the next node too.
     std::vector<std::string_view> renewed_timers;
@@ -66,7 +66,7 @@ private:
     enum class Stage : std::uint8_t { revoking, processing_backlog, leaving };
     enum class TransferState : std::uint8_t { none, offered, accepted, sent, arrived };
     struct Subscriber {
-        SubscriptionId ticket;
+        SubscriptionId subscription;
         bool watches = false;
     };
 

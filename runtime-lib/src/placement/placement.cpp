@@ -99,7 +99,7 @@ bool Placement::has_another(GrainType const& type)
     return !candidates(type, type.revision, true).empty();
 }
 
-void Placement::relay(AnswerSlot& request)
+void Placement::relay(ReplySlot& request)
 {
     LockGuard const guard(lock_);
     relayed_.push_back(share(request));
@@ -108,9 +108,8 @@ void Placement::relay(AnswerSlot& request)
 bool Placement::is_relaying()
 {
     LockGuard const guard(lock_);
-    std::erase_if(relayed_, [](SharedRequest const& one) {
-        return one->is_answered() || one->is_abandoned();
-    });
+    std::erase_if(relayed_,
+                  [](SharedRequest const& one) { return one->has_reply() || one->is_abandoned(); });
     return !relayed_.empty();
 }
 

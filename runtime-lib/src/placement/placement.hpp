@@ -43,7 +43,7 @@ public:
     std::map<std::string_view, std::int64_t> counts();
 
     // A request has gone along with its grain, and its answer will pass this node.
-    void relay(AnswerSlot& request);
+    void relay(ReplySlot& request);
     bool is_relaying();
 
     std::shared_ptr<void const> const migrations =

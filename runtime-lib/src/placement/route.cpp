@@ -2,7 +2,7 @@
 
 #include <janus/mailbox.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "message/backpressure.hpp"
 #include "message/delivery.hpp"
@@ -18,13 +18,13 @@ constexpr std::uint32_t quick_attempts = 6;
 
 bool Route::is_watched() const
 {
-    return !context_.cell.extras->monitors.empty() || !context_.cell.extras->links.empty();
+    return !context_.cell.cold_state->monitors.empty() || !context_.cell.cold_state->links.empty();
 }
 
 bool Route::is_needed(bool is_wanted) const
 {
     return has_message(context_.cell) || is_wanted || is_watched() ||
-           context_.cell.extras->stop_requested || !commands_.empty() || !waiters_.empty() ||
+           context_.cell.cold_state->stop_requested || !commands_.empty() || !waiters_.empty() ||
            !pending_subscribers_.empty() || incoming_transfer_ || !tokens_.empty();
 }
 
@@ -47,7 +47,7 @@ bool Route::forget_all()
         // Their senders have gone on with the next host.
         context_.grain.refuse_messages(AskError{AskError::NodeLost{}});
         if (context_.self == context_.placement.lease.holder() && hosting_->has_subscribers()) {
-            hosting_->recall();
+            hosting_->revoke();
             context_.wake_within(RouteContext::soon);
             return false;
         }
@@ -83,7 +83,7 @@ GrainRoute::Place Route::locate(bool is_wanted)
                 continue;
             }
             if (!raise_barrier() || !hosting_->transfer_mailbox() ||
-                context_.runtime.strikes(Faults::Site::bug_stalls_move)) {
+                context_.runtime.should_inject(Faults::Site::bug_stalls_migration)) {
                 return Place::unknown;
             }
             hand_over();
@@ -118,13 +118,13 @@ GrainRoute::Place Route::locate(bool is_wanted)
     }
 }
 
-bool Route::let_go()
+bool Route::try_release()
 {
     if (lookup_ || is_needed(false) || (hosting_ && hosting_->move()) || barrier_ || is_held()) {
         return false;
     }
     if (!receivers_.are_reached()) {
-        context_.wake_within(RecentReceivers::longest_way);
+        context_.wake_within(RecentReceivers::max_transit_ms);
         return false;
     }
     bool const is_recent = context_.now() - used_ < RouteContext::much_later;
@@ -141,50 +141,50 @@ bool Route::let_go()
     return true;
 }
 
-void Route::take(GrainNote const& note)
+void Route::take(GrainControl const& note)
 {
-    SubscriptionId const ticket{note.from, note.ticket};
-    bool const is_ours = subscription_ && subscription_->ticket == ticket;
+    SubscriptionId const subscription{note.from, note.subscription};
+    bool const is_ours = subscription_ && subscription_->subscription == subscription;
     switch (note.kind) {
-    case GrainNote::subscribe_if_hosted:
-        return hosting_ ? pending_subscribers_.push_back(ticket)
-                        : context_.tell(ticket, {GrainNote::redirect});
-    case GrainNote::subscribe:
-        return pending_subscribers_.push_back(ticket);
-    case GrainNote::release:
-        std::erase(pending_subscribers_, ticket);
-        return hosting_ ? hosting_->unsubscribe(ticket) : void();
-    case GrainNote::watch:
-        return hosting_ ? hosting_->add_watcher(ticket) : void();
-    case GrainNote::granted:
+    case GrainControl::subscribe_if_hosted:
+        return hosting_ ? pending_subscribers_.push_back(subscription)
+                        : context_.tell(subscription, {GrainControl::redirect});
+    case GrainControl::subscribe:
+        return pending_subscribers_.push_back(subscription);
+    case GrainControl::release:
+        std::erase(pending_subscribers_, subscription);
+        return hosting_ ? hosting_->unsubscribe(subscription) : void();
+    case GrainControl::watch:
+        return hosting_ ? hosting_->add_watcher(subscription) : void();
+    case GrainControl::granted:
         if (!is_ours) {
-            return context_.tell(ticket, {GrainNote::release});
+            return context_.tell(subscription, {GrainControl::release});
         }
         subscription_->is_granted = true;
         incoming_transfer_.reset(); // the move was given up, or its node has died
         attempts_ = 0;
         return;
-    case GrainNote::recall:
-        return is_ours ? unsubscribe() : context_.tell(ticket, {GrainNote::release});
-    case GrainNote::redirect:
+    case GrainControl::revoke:
+        return is_ours ? unsubscribe() : context_.tell(subscription, {GrainControl::release});
+    case GrainControl::redirect:
         if (is_ours) {
             subscription_.reset();
             hint_ = note.node;
         }
         return;
-    case GrainNote::ended:
+    case GrainControl::ended:
         if (is_ours) {
             subscription_->watches = false;
         }
-        return hosting_ ? void() : tell_watchers(context_.cell, note.reason);
-    case GrainNote::offer:
-    case GrainNote::accept:
-    case GrainNote::shipped:
-    case GrainNote::arrived:
+        return hosting_ ? void() : notify_watchers(context_.cell, note.reason);
+    case GrainControl::offer:
+    case GrainControl::accept:
+    case GrainControl::transferred:
+    case GrainControl::arrived:
         return on_transfer_message(note);
-    case GrainNote::hold:
-    case GrainNote::holding:
-    case GrainNote::go_on:
+    case GrainControl::hold:
+    case GrainControl::holding:
+    case GrainControl::proceed:
         return on_barrier_message(note);
     default:
         return hosting_ && !is_held() ? handle_command(note) : commands_.push_back(note);
@@ -193,13 +193,13 @@ void Route::take(GrainNote const& note)
 
 void Route::ended(ExitReason const& reason)
 {
-    hosting_ ? hosting_->ended(reason) : commands_.push_back({GrainNote::kill});
+    hosting_ ? hosting_->ended(reason) : commands_.push_back({GrainControl::kill});
 }
 
 void Route::redirect_pending_subscribers(NodeId host)
 {
-    for (SubscriptionId const ticket : std::exchange(pending_subscribers_, {})) {
-        context_.tell(ticket, {.kind = GrainNote::redirect, .node = host});
+    for (SubscriptionId const subscription : std::exchange(pending_subscribers_, {})) {
+        context_.tell(subscription, {.kind = GrainControl::redirect, .node = host});
     }
 }
 
@@ -242,7 +242,7 @@ bool Route::look_up()
         Metrics& metrics = context_.runtime.metrics;
         metrics.migrations.increment(move->reason,
                                      result.row.owner == move->target ? "moved" : "failed");
-        metrics.move_frozen.observe(
+        metrics.migration_frozen.observe(
             nanoseconds(context_.runtime.elapsed_nanoseconds() - move->begun));
     }
     if (outcome == Lookup::Outcome::found) {
@@ -302,7 +302,7 @@ void Route::store_failed(LoadResult const& result)
         }
     }
     if (!others.empty() && membership->is_active(context_.self)) {
-        subscribe(others[attempts_ % others.size()], GrainNote::subscribe_if_hosted);
+        subscribe(others[attempts_ % others.size()], GrainControl::subscribe_if_hosted);
     }
 }
 
@@ -310,8 +310,8 @@ void Route::refuse(AskError const& error)
 {
     incoming_transfer_.reset();
     grain().refuse_messages(error);
-    tell_watchers(context_.cell, ExitReason{ExitReason::error{error.name()}});
-    context_.cell.extras->stop_requested = false;
+    notify_watchers(context_.cell, ExitReason{ExitReason::error{error.name()}});
+    context_.cell.cold_state->stop_requested = false;
     redirect_pending_subscribers(0);
     reply_to_waiters(0);
     commands_.clear();
@@ -321,23 +321,23 @@ void Route::refuse(AskError const& error)
 
 // -- with its host elsewhere
 
-void Route::subscribe(NodeId node, GrainNote::Kind how)
+void Route::subscribe(NodeId node, GrainControl::Kind how)
 {
     subscription_ = Subscription{{node, context_.placement.peers.new_number()}, context_.on(node)};
-    context_.tell(subscription_->ticket, {how});
+    context_.tell(subscription_->subscription, {how});
 }
 
 void Route::unsubscribe()
 {
-    context_.tell(subscription_->ticket, {GrainNote::release});
-    hint_ = subscription_->ticket.node;
+    context_.tell(subscription_->subscription, {GrainControl::release});
+    hint_ = subscription_->subscription.node;
     subscription_.reset();
 }
 
 void Route::lose_host()
 {
     if (subscription_->watches) {
-        tell_watchers(context_.cell, node_lost());
+        notify_watchers(context_.cell, node_lost());
     }
     subscription_.reset();
 }
@@ -345,24 +345,24 @@ void Route::lose_host()
 GrainRoute::Place Route::pass_on(bool is_wanted)
 {
     Cell& cell = context_.cell;
-    auto& [ticket, host, is_granted, watches] = *subscription_;
+    auto& [subscription, host, is_granted, watches] = *subscription_;
     used_ = is_needed(is_wanted) ? context_.now() : used_;
-    redirect_pending_subscribers(ticket.node);
+    redirect_pending_subscribers(subscription.node);
     if (is_watched()) {
         context_.wake_within(10 * RouteContext::soon);
         if (!std::exchange(watches, true)) {
-            context_.tell(ticket, {GrainNote::watch});
+            context_.tell(subscription, {GrainControl::watch});
         }
     }
     if (is_wanted) {
-        context_.tell(ticket, {GrainNote::activate});
+        context_.tell(subscription, {GrainControl::activate});
     }
     bool migrations = false;
     // During its barrier they wait here, where this ticket would pass for their outcome.
-    for (GrainNote const& command :
-         barrier_ ? std::vector<GrainNote>() : std::exchange(commands_, {})) {
-        migrations = migrations || command.kind == GrainNote::move;
-        context_.tell(ticket, command);
+    for (GrainControl const& command :
+         barrier_ ? std::vector<GrainControl>() : std::exchange(commands_, {})) {
+        migrations = migrations || command.kind == GrainControl::move;
+        context_.tell(subscription, command);
     }
     for (SuspendedTimer& timer : std::exchange(timers_, {})) {
         context_.placement.peers.send_timer(host, std::move(timer));
@@ -372,7 +372,7 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
         return locate(false);
     }
     if (commands_.empty()) {
-        reply_to_waiters(ticket.node);
+        reply_to_waiters(subscription.node);
     }
     while (has_message(cell)) {
         if (!has_capacity(host)) {
@@ -386,8 +386,8 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
     for (Barrier::Token& token : std::exchange(tokens_, {})) {
         context_.placement.peers.keep_until_acked(*host.cell, std::move(token));
     }
-    if (std::exchange(cell.extras->stop_requested, false)) {
-        context_.tell(ticket, {GrainNote::stop});
+    if (std::exchange(cell.cold_state->stop_requested, false)) {
+        context_.tell(subscription, {GrainControl::stop});
     }
     return Place::elsewhere;
 }

@@ -18,7 +18,7 @@ public:
     Route(Placement& placement, GrainActivation& grain) : context_(placement, grain) {}
 
     Place locate(bool is_wanted) override;
-    bool let_go() override;
+    bool try_release() override;
     bool expects_messages() override;
     void load(StoreKey key, Store::Loaded done) override { hosting_->load(key, done); }
     void activated() override;
@@ -27,7 +27,7 @@ public:
     bool must_leave() override { return hosting_->must_leave(); }
     Option<String> destination() const override;
     RecentReceivers& receivers() override { return receivers_; }
-    void take(GrainNote const& note) override;
+    void take(GrainControl const& note) override;
     void inherit(OwnedEnvelope message) override;
     void ended(ExitReason const& reason) override;
 
@@ -45,7 +45,7 @@ public:
 
 private:
     struct Subscription {
-        SubscriptionId ticket;
+        SubscriptionId subscription;
         Address host;
         bool is_granted = false;
         bool watches = false;
@@ -56,21 +56,21 @@ private:
     // False while other nodes may still send here.
     bool forget_all();
     void serve();
-    void handle_command(GrainNote const& command);
+    void handle_command(GrainControl const& command);
     // False while what the grain has sent from here could be overtaken.
     bool raise_barrier();
     void watch_barrier();
     // What it has sent from its former host may still be on its way.
     bool is_held();
-    void on_barrier_message(GrainNote const& note);
+    void on_barrier_message(GrainControl const& note);
     void hand_over();
-    void on_transfer_message(GrainNote const& note);
+    void on_transfer_message(GrainControl const& note);
     // False while it waits.
     bool look_up();
     void found(LoadResult result);
     void store_failed(LoadResult const& result);
     void refuse(AskError const& error);
-    void subscribe(NodeId node, GrainNote::Kind how = GrainNote::subscribe);
+    void subscribe(NodeId node, GrainControl::Kind how = GrainControl::subscribe);
     void unsubscribe();
     void lose_host();
     Place pass_on(bool is_wanted);
@@ -84,7 +84,7 @@ private:
     std::unique_ptr<Hosting> hosting_;
 
     std::vector<SubscriptionId> pending_subscribers_; // other nodes that wait for a ticket
-    std::vector<GrainNote> commands_;                 // for the host, when there is one
+    std::vector<GrainControl> commands_;              // for the host, when there is one
     std::vector<SuspendedTimer> timers_;              // likewise
     std::vector<Reply<NodeId>> waiters_;
     std::unique_ptr<MailboxTransfer> incoming_transfer_;

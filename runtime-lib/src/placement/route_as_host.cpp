@@ -1,6 +1,6 @@
 // A route whose own node is the grain's host.
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "placement/route.hpp"
 
 namespace janus::detail {
@@ -12,7 +12,8 @@ GrainRoute::Permit Route::permit()
     }
     watch_barrier(); // its move may have failed
     serve();
-    if (context_.has_lease() || context_.runtime.strikes(Faults::Site::bug_answers_without_lease)) {
+    if (context_.has_lease() ||
+        context_.runtime.should_inject(Faults::Site::bug_replies_without_lease)) {
         return Permit::held;
     }
     context_.wake_within(RouteContext::soon);
@@ -26,20 +27,20 @@ bool Route::expects_messages()
 
 void Route::activated()
 {
-    hosting_->renewed_timers = context_.cell.extras->timers.messages();
+    hosting_->renewed_timers = context_.cell.cold_state->timers.messages();
 }
 
 void Route::deactivated()
 {
     if (hosting_->is_leaving()) {
-        timers_ = context_.cell.extras->timers.suspend_all_but(hosting_->renewed_timers);
+        timers_ = context_.cell.cold_state->timers.suspend_all_but(hosting_->renewed_timers);
     }
 }
 
 void Route::serve()
 {
     if (!hosting_->move() && !is_held()) {
-        for (GrainNote const& command : std::exchange(commands_, {})) {
+        for (GrainControl const& command : std::exchange(commands_, {})) {
             handle_command(command);
         }
         for (SuspendedTimer& timer : std::exchange(timers_, {})) {
@@ -51,11 +52,12 @@ void Route::serve()
         // Other nodes keep their messages until this one has left, and then find a new host.
         hosting_->revoke_once();
     } else if (!hosting_->move() &&
-               !context_.runtime.strikes(Faults::Site::bug_ignores_applicant)) {
+               !context_.runtime.should_inject(Faults::Site::bug_ignores_pending_subscriber)) {
         // A ticket says that the orders before it are done. But the hold may end only with one.
-        for (SubscriptionId const ticket : std::exchange(pending_subscribers_, {})) {
-            commands_.empty() || ticket.node == hold_.node ? hosting_->grant(ticket)
-                                                           : pending_subscribers_.push_back(ticket);
+        for (SubscriptionId const subscription : std::exchange(pending_subscribers_, {})) {
+            commands_.empty() || subscription.node == hold_.node
+                ? hosting_->grant(subscription)
+                : pending_subscribers_.push_back(subscription);
         }
         if (commands_.empty()) {
             reply_to_waiters(context_.self);
@@ -67,20 +69,20 @@ void Route::serve()
     }
 }
 
-void Route::handle_command(GrainNote const& command)
+void Route::handle_command(GrainControl const& command)
 {
     switch (command.kind) {
-    case GrainNote::activate:
+    case GrainControl::activate:
         return grain().request_activation();
-    case GrainNote::overdue:
+    case GrainControl::overdue:
         return grain().note_overdue_row();
-    case GrainNote::deactivate:
+    case GrainControl::deactivate:
         return grain().request_sleep(DeactivationReason::requested);
-    case GrainNote::stop:
+    case GrainControl::stop:
         return request_stop(address_of(context_.cell), {});
-    case GrainNote::kill:
+    case GrainControl::kill:
         return request_kill(address_of(context_.cell));
-    case GrainNote::move:
+    case GrainControl::move:
         is_pinned_ = true;
         used_ = context_.now();
         return begin({command.node, "requested"});
@@ -107,19 +109,19 @@ Option<String> Route::destination() const
     return target != nullptr ? Option<String>(target->name) : none;
 }
 
-void Route::on_transfer_message(GrainNote const& note)
+void Route::on_transfer_message(GrainControl const& note)
 {
-    SubscriptionId const offer{note.from, note.ticket};
-    if (note.kind == GrainNote::shipped) {
-        context_.tell(offer, {GrainNote::arrived});
-    } else if (note.kind != GrainNote::offer) {
+    SubscriptionId const offer{note.from, note.subscription};
+    if (note.kind == GrainControl::transferred) {
+        context_.tell(offer, {GrainControl::arrived});
+    } else if (note.kind != GrainControl::offer) {
         hosting_ ? hosting_->on_reply(note) : void();
     } else if (!hosting_ && !is_lost() && !(subscription_ && subscription_->is_granted)) {
         // First, for a drain that begins now must wait for it.
         auto expected = std::make_unique<MailboxTransfer>(context_, note.epoch);
         if (!context_.placement.is_draining) {
             incoming_transfer_ = std::move(expected);
-            context_.tell(offer, {GrainNote::accept});
+            context_.tell(offer, {GrainControl::accept});
         }
     }
 }
@@ -137,7 +139,7 @@ bool Route::raise_barrier()
         return false;
     }
     if (std::vector<Address> const receivers = receivers_.take();
-        !receivers.empty() && !context_.runtime.strikes(Faults::Site::bug_overtakes_itself)) {
+        !receivers.empty() && !context_.runtime.should_inject(Faults::Site::bug_overtakes_itself)) {
         barrier_ = std::make_unique<Barrier>(context_, *hosting_->move(), receivers);
         watch_barrier();
     }
@@ -160,16 +162,16 @@ bool Route::is_held()
     return left > 0;
 }
 
-void Route::on_barrier_message(GrainNote const& note)
+void Route::on_barrier_message(GrainControl const& note)
 {
-    SubscriptionId const hold{note.from, note.ticket};
-    if (note.kind == GrainNote::hold) {
+    SubscriptionId const hold{note.from, note.subscription};
+    if (note.kind == GrainControl::hold) {
         hold_ = hold;
-        held_until_ = context_.now() + RecentReceivers::longest_way;
-        context_.tell(hold, {GrainNote::holding});
-    } else if (note.kind == GrainNote::go_on && hold == hold_) {
+        held_until_ = context_.now() + RecentReceivers::max_transit_ms;
+        context_.tell(hold, {GrainControl::holding});
+    } else if (note.kind == GrainControl::proceed && hold == hold_) {
         held_until_ = 0;
-    } else if (note.kind == GrainNote::holding && barrier_) {
+    } else if (note.kind == GrainControl::holding && barrier_) {
         barrier_->on_reply(note);
     }
 }
@@ -178,10 +180,10 @@ void Route::hand_over()
 {
     migration_ = std::make_unique<Migration>(*hosting_->move());
     // Those that have just come with it.
-    std::ranges::move(context_.cell.extras->timers.suspend_all_but({}),
+    std::ranges::move(context_.cell.cold_state->timers.suspend_all_but({}),
                       std::back_inserter(timers_));
     if (migration_->was_awake || !timers_.empty()) {
-        commands_.push_back({GrainNote::activate});
+        commands_.push_back({GrainControl::activate});
     }
     lookup_.emplace(
         context_, StoreClaim{context_.key(), context_.self, migration_->epoch, migration_->target});

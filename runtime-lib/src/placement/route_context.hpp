@@ -39,10 +39,10 @@ public:
         there.cell = &placement.peers.cell_for(node);
         return there;
     }
-    void tell(SubscriptionId ticket, GrainNote note) const
+    void tell(SubscriptionId subscription, GrainControl note) const
     {
-        note.ticket = ticket.number;
-        placement.peers.tell(on(ticket.node), std::move(note));
+        note.subscription = subscription.number;
+        placement.peers.tell(on(subscription.node), std::move(note));
     }
 
     void wake_within(std::int64_t milliseconds)

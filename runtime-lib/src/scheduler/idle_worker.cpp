@@ -15,8 +15,8 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::int64_t shortest_nap = 50; // microseconds
-constexpr std::int64_t longest_nap = 1'000;
+constexpr std::int64_t min_nap = 50; // microseconds
+constexpr std::int64_t max_nap = 1'000;
 constexpr std::int64_t sustained = 1'000'000; // nanoseconds of waiting work before it is stolen
 constexpr std::int64_t eager_look = 20'000;   // nanoseconds
 
@@ -24,7 +24,7 @@ constexpr std::int64_t eager_look = 20'000;   // nanoseconds
 
 struct Watch {
     bool watching = false;
-    std::int64_t nap = shortest_nap;
+    std::int64_t nap = min_nap;
     StealTrial::Sample calm;       // nothing was waiting then
     std::int64_t shared_empty = 0; // when the shared queue was last seen so
 };
@@ -57,8 +57,8 @@ void Scheduler::end_worker(Worker& worker) noexcept
 
 Runnable* Scheduler::find_work(Worker& worker)
 {
-    if (worker.put_off_count.load(std::memory_order_relaxed) > 0) {
-        worker.look_at_put_off();
+    if (worker.deferred_count.load(std::memory_order_relaxed) > 0) {
+        worker.flush_deferred();
         if (Runnable* const woken = worker.pick_own()) {
             return woken;
         }
@@ -121,10 +121,10 @@ Runnable* Scheduler::watch(Worker& worker, Watch& state)
     Runnable* found = rests ? nullptr : pop_shared();
     if (found == nullptr && !stopping_.load(std::memory_order_seq_cst)) {
         if (state.watching || rests) {
-            work_.sleep_for(epoch, spares_processor() ? longest_nap : state.nap);
+            work_.sleep_for(epoch, spares_processor() ? max_nap : state.nap);
         } else {
             work_.sleep(epoch);
-            state.nap = shortest_nap;
+            state.nap = min_nap;
         }
     }
     sleepers_.fetch_sub(1, std::memory_order_seq_cst);
@@ -139,10 +139,10 @@ Runnable* Scheduler::watch(Worker& worker, Watch& state)
     StealTrial::Sample const now = work_done();
     if (!waiting) {
         state.calm = now;
-        state.nap = std::min(state.nap * 2, longest_nap);
+        state.nap = std::min(state.nap * 2, max_nap);
         return nullptr;
     }
-    state.nap = shortest_nap;
+    state.nap = min_nap;
     if (now.nanoseconds - state.calm.nanoseconds < sustained) {
         return nullptr;
     }
@@ -162,7 +162,7 @@ Runnable* Scheduler::steal_on_trial(Worker& worker, Watch& state, StealTrial::Sa
                           });
     bool const is_early = StealTrial::is_too_early(now) && !StealTrial::is_heavy(before, now);
     if (worker.trial.rests(now.nanoseconds) || is_early || disturbs) {
-        state.nap = longest_nap;
+        state.nap = max_nap;
         return nullptr;
     }
     Runnable* found = nullptr;
@@ -187,7 +187,7 @@ Runnable* Scheduler::steal_eagerly(Worker& worker, std::int64_t until) noexcept
                 }
             }
         }
-        give_way_to_threads();
+        yield_thread();
     } while (shared_count_.load(std::memory_order_relaxed) == 0 &&
              !stopping_.load(std::memory_order_relaxed) && elapsed_nanoseconds() < until);
     return nullptr;

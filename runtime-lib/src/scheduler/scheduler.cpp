@@ -151,13 +151,13 @@ Runnable* Scheduler::pop_shared() noexcept
 // One at a time would be too few: actors that call each other wake others faster than that.
 Runnable* Scheduler::take_shared(Worker& worker) noexcept
 {
-    constexpr std::size_t most = 64;
+    constexpr std::size_t max_batch = 64;
     Runnable* const first = pop_shared();
     if (first == nullptr) {
         return nullptr;
     }
     std::size_t const share = shared_count_.load(std::memory_order_relaxed) / workers_.size();
-    for (std::size_t i = 0; i < std::min(share, most); ++i) {
+    for (std::size_t i = 0; i < std::min(share, max_batch); ++i) {
         Runnable* const next = pop_shared();
         if (next == nullptr) {
             break;

@@ -105,7 +105,7 @@ public:
     // At most a few each second are written; none while the system ends.
     void warn(std::string_view line) noexcept;
 
-    /// Wakes the actors that may still be waiting without a timer; see `Worker::put_off`.
+    /// Wakes the actors that may still be waiting without a timer; see `Worker::deferred`.
     virtual void wake_waiting(Runnable* const* first, std::uint32_t count) noexcept = 0;
     // `Room <5> has been handling ChatMsg.Send`
     virtual std::string describe_turn(Runnable const& runnable) const = 0;

@@ -33,12 +33,12 @@ extern "C" void janus_on_fault(int signal, siginfo_t* info, void*)
 {
     auto const address = reinterpret_cast<std::uintptr_t>(info->si_addr);
     if (address >= guarded.begin && address < guarded.end) {
-        constexpr unsigned patience = 2; // seconds
+        constexpr unsigned timeout_seconds = 2; // seconds
         char buffer[256];
         write_error("stack exhausted: ");
         write_error(
             {buffer, actor_describer.load(std::memory_order_relaxed)(buffer, sizeof buffer)});
-        ::alarm(patience);
+        ::alarm(timeout_seconds);
         write_error(
             {buffer, message_describer.load(std::memory_order_relaxed)(buffer, sizeof buffer)});
         write_error(" (a recursion that does not end, or goes too deep)\n");

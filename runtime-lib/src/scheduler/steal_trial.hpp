@@ -35,7 +35,7 @@ public:
         rate_before_ = rate(before, now);
         turn_time_ = (now.nanoseconds - before.nanoseconds) /
                      std::max<std::int64_t>(now.turns - before.turns, 1);
-        knows_before_ = now.turns - before.turns >= fewest_turns;
+        knows_before_ = now.turns - before.turns >= min_turns;
         begun_ = now;
         runs_.store(true, std::memory_order_relaxed);
     }
@@ -57,13 +57,13 @@ public:
             return Verdict::unknown;
         }
         if (!knows_before_ || rate_before_ < cheap ||
-            rate(begun_, now) >= rate_before_ * least_gain) {
+            rate(begun_, now) >= rate_before_ * min_gain) {
             losses_ = 0;
             eager_until_ = now.nanoseconds + eager_time;
             return Verdict::paid;
         }
-        rests_until_ = now.nanoseconds + (shortest_rest << losses_);
-        losses_ = std::min(losses_ + 1, most_doublings);
+        rests_until_ = now.nanoseconds + (min_backoff << losses_);
+        losses_ = std::min(losses_ + 1, max_doublings);
         return Verdict::lost;
     }
 
@@ -77,11 +77,11 @@ public:
 
     static constexpr std::int64_t duration = 2'000'000; // nanoseconds, as all times here
     static constexpr std::int64_t warm_up = 20'000'000;
-    static constexpr std::int64_t fewest_turns = 10;
+    static constexpr std::int64_t min_turns = 10;
     static constexpr std::int64_t eager_time = 50'000'000;
-    static constexpr std::int64_t shortest_rest = 20'000'000;
-    static constexpr int most_doublings = 5;
-    static constexpr double least_gain = 1.2;
+    static constexpr std::int64_t min_backoff = 20'000'000;
+    static constexpr int max_doublings = 5;
+    static constexpr double min_gain = 1.2;
     static constexpr double cheap = 500; // turns and messages in a millisecond
     static constexpr std::int64_t worth = 20'000;
 

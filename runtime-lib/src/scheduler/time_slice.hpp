@@ -10,8 +10,8 @@ namespace janus::detail {
 
 class TimeSlice {
 public:
-    static constexpr std::int64_t brief = 8'000; // nanoseconds
-    static constexpr std::uint16_t more_rounds = 30'000;
+    static constexpr std::int64_t max_extensible_time = 8'000; // nanoseconds
+    static constexpr std::uint16_t extra_iterations = 30'000;
 
     // A turn is known by the number of its pick, from 1.
     void begin(std::uint64_t pick, std::int64_t nanoseconds) noexcept
@@ -20,10 +20,10 @@ public:
         begun_ = nanoseconds;
     }
 
-    // The turn's rounds are used up. True: it gets `more_rounds`.
+    // The turn's rounds are used up. True: it gets `extra_iterations`.
     bool extend(std::uint64_t pick, std::int64_t nanoseconds) noexcept
     {
-        return std::exchange(pick_, 0) == pick && nanoseconds - begun_ < brief;
+        return std::exchange(pick_, 0) == pick && nanoseconds - begun_ < max_extensible_time;
     }
 
 private:

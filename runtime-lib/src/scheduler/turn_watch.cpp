@@ -9,10 +9,10 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::int64_t longest_turn = 200'000;   // nanoseconds
-constexpr std::int64_t longest_wait = 1'000'000; // behind one turn, where there are others
-constexpr std::int64_t shortest_pause = 200;     // microseconds
-constexpr std::int64_t longest_pause = 1'000;
+constexpr std::int64_t max_turn = 200'000;         // nanoseconds
+constexpr std::int64_t max_queue_wait = 1'000'000; // behind one turn, where there are others
+constexpr std::int64_t min_pause = 200;            // microseconds
+constexpr std::int64_t max_pause = 1'000;
 constexpr std::int64_t reported_after = 1'000; // milliseconds
 constexpr int calm_looks_before_sleep = 20;
 
@@ -33,7 +33,7 @@ std::int64_t TurnWatch::look()
     if (calm_looks_ == calm_looks_before_sleep) {
         return 0;
     }
-    pause_ = late ? shortest_pause : std::min(pause_ * 2, longest_pause);
+    pause_ = late ? min_pause : std::min(pause_ * 2, max_pause);
     return pause_;
 }
 
@@ -46,20 +46,20 @@ bool TurnWatch::look_at(Worker& worker, Seen& seen, std::int64_t now)
         if (runnable != nullptr) {
             worker.others_first.store(true, std::memory_order_relaxed);
         }
-        if (worker.trouble.load(std::memory_order_relaxed) == Worker::Trouble::stuck) {
-            worker.trouble.store(Worker::Trouble::none, std::memory_order_relaxed);
+        if (worker.health.load(std::memory_order_relaxed) == Worker::Health::stuck) {
+            worker.health.store(Worker::Health::none, std::memory_order_relaxed);
         }
         return false;
     }
     std::int64_t const age = now - seen.since;
-    if (age < longest_turn) {
+    if (age < max_turn) {
         return false;
     }
     // The turn may have ended meanwhile; then another one is a little shorter.
     runnable->messages_left.store(0, std::memory_order_relaxed);
-    runnable->rounds_left.store(0, std::memory_order_relaxed);
+    runnable->iterations_left.store(0, std::memory_order_relaxed);
     worker.others_first.store(true, std::memory_order_relaxed);
-    if (age >= longest_wait && !seen.taken && scheduler_.workers().size() > 1) {
+    if (age >= max_queue_wait && !seen.taken && scheduler_.workers().size() > 1) {
         seen.taken = worker.take_over();
     }
     look_after_stuck(worker, seen, age / 1'000'000);
@@ -68,21 +68,21 @@ bool TurnWatch::look_at(Worker& worker, Seen& seen, std::int64_t now)
 
 void TurnWatch::look_after_stuck(Worker& worker, Seen& seen, std::int64_t milliseconds)
 {
-    using Trouble = Worker::Trouble;
+    using Health = Worker::Health;
     if (milliseconds >= reported_after && !seen.reported) {
         seen.reported = true;
         report(worker, seen, milliseconds, "");
     }
-    Trouble const trouble = worker.trouble.load(std::memory_order_relaxed);
+    Health const health = worker.health.load(std::memory_order_relaxed);
     std::int64_t const shutdown = std::max(limits_.shutdown_milliseconds, reported_after);
-    if (milliseconds >= shutdown && trouble == Trouble::none) {
-        worker.trouble.store(Trouble::stuck, std::memory_order_relaxed);
+    if (milliseconds >= shutdown && health == Health::none) {
+        worker.health.store(Health::stuck, std::memory_order_relaxed);
         scheduler_.nudge();
     }
     std::int64_t const limit = scheduler_.is_stopping()
                                    ? std::min(shutdown, limits_.stuck_after_milliseconds)
                                    : limits_.stuck_after_milliseconds;
-    if (milliseconds >= limit && trouble != Trouble::replaced && scheduler_.replace(worker)) {
+    if (milliseconds >= limit && health != Health::replaced && scheduler_.replace(worker)) {
         report(worker, seen, milliseconds, "; its worker has been replaced");
     }
 }

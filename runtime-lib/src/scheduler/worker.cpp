@@ -14,7 +14,7 @@ namespace {
 constexpr std::uint32_t shared_queue_interval = 64;
 // How often it looks whether time has passed, while timers are put off.
 constexpr std::uint32_t clock_interval = 16;
-constexpr std::int64_t put_off_interval = 8; // milliseconds; far less than `long_wait`
+constexpr std::int64_t deferred_flush_interval = 8; // milliseconds; far less than `long_wait`
 
 } // namespace
 
@@ -116,17 +116,17 @@ bool Worker::extend_slice(Runnable& runnable) noexcept
     if (!slice.extend(picks.load(std::memory_order_relaxed), scheduler->elapsed_nanoseconds())) {
         return false;
     }
-    runnable.rounds_left.store(TimeSlice::more_rounds, std::memory_order_relaxed);
+    runnable.iterations_left.store(TimeSlice::extra_iterations, std::memory_order_relaxed);
     return true;
 }
 
 void Worker::look_at_clock() noexcept
 {
-    if (put_off_count.load(std::memory_order_relaxed) > 0) {
+    if (deferred_count.load(std::memory_order_relaxed) > 0) {
         std::int64_t const now = scheduler->coarse_milliseconds();
-        if (now - put_off_since >= put_off_interval) {
-            put_off_since = now;
-            look_at_put_off();
+        if (now - deferred_since >= deferred_flush_interval) {
+            deferred_since = now;
+            flush_deferred();
         }
     }
 }
@@ -160,16 +160,16 @@ void Worker::share_ring() noexcept
 
 // This takes the lock instead of calling `enter`, which can fail without anybody else emptying the
 // list. The worker might then go to sleep while actors rely on it.
-void Worker::look_at_put_off() noexcept
+void Worker::flush_deferred() noexcept
 {
     LockGuard const guard(taking);
-    wake_put_off(put_off_count.exchange(0, std::memory_order_relaxed));
+    wake_deferred(deferred_count.exchange(0, std::memory_order_relaxed));
 }
 
-void Worker::wake_put_off(std::uint32_t count) noexcept
+void Worker::wake_deferred(std::uint32_t count) noexcept
 {
     if (count > 0) {
-        scheduler->wake_waiting(put_off.data(), count);
+        scheduler->wake_waiting(deferred.data(), count);
     }
 }
 
@@ -185,7 +185,7 @@ bool Worker::take_over() noexcept
         scheduler->push_shared(*runnable);
     }
     share_ring();
-    wake_put_off(put_off_count.exchange(0, std::memory_order_relaxed));
+    wake_deferred(deferred_count.exchange(0, std::memory_order_relaxed));
     return true;
 }
 
@@ -208,7 +208,7 @@ bool Worker::retire() noexcept
     if (!taken.load(std::memory_order_relaxed)) {
         return false;
     }
-    trouble.store(Trouble::replaced, std::memory_order_release);
+    health.store(Health::replaced, std::memory_order_release);
     return true;
 }
 

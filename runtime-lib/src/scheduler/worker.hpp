@@ -30,7 +30,7 @@ struct alignas(128) Worker {
     Worker(Scheduler& owner, std::uint32_t number) : scheduler(&owner), id(number) {}
 
     // How far a turn has gone wrong; the watcher's notes.
-    enum class Trouble : std::uint8_t { none, stuck, replaced };
+    enum class Health : std::uint8_t { none, stuck, replaced };
 
     Scheduler* const scheduler;
     std::uint32_t const id;
@@ -41,9 +41,9 @@ struct alignas(128) Worker {
     bool called_watcher = false;
     // Actors that wait for an answer with a distant deadline. Most are answered before anybody
     // looks here; the rest are woken and then arm their timers.
-    std::atomic<std::uint32_t> put_off_count{0};
-    std::int64_t put_off_since = 0; // coarse milliseconds
-    std::array<Runnable*, 8192> put_off{};
+    std::atomic<std::uint32_t> deferred_count{0};
+    std::int64_t deferred_since = 0; // coarse milliseconds
+    std::array<Runnable*, 8192> deferred{};
     std::atomic<std::uint64_t> picks{0};
     std::atomic<std::uint64_t> messages{0};    // beyond the first of a turn
     std::atomic<std::uint64_t> preemptions{0}; // turns that ended in the middle of a loop
@@ -52,7 +52,7 @@ struct alignas(128) Worker {
     std::atomic<bool> others_first{false};     // the next pick looks at the queues first
     std::atomic<bool> inside{false};           // the owner is at its own things
     std::atomic<bool> taken{false};            // they are somebody else's until the turn ends
-    std::atomic<Trouble> trouble{Trouble::none};
+    std::atomic<Health> health{Health::none};
     std::atomic<bool> ended{false}; // the thread runs no more turns
     Lock taking;
     std::uint64_t dice = 0; // for fair choices in its turns
@@ -118,22 +118,22 @@ struct alignas(128) Worker {
     Runnable* pick_own() noexcept;
     /// Promises to wake the actor within a few milliseconds. Returns false if this worker cannot
     /// promise that, because it has been taken over.
-    bool put_off_timer(Runnable& runnable) noexcept
+    bool defer_wake_up(Runnable& runnable) noexcept
     {
-        if (put_off_count.load(std::memory_order_relaxed) == put_off.size()) [[unlikely]] {
-            look_at_put_off();
+        if (deferred_count.load(std::memory_order_relaxed) == deferred.size()) [[unlikely]] {
+            flush_deferred();
         }
         if (!enter()) [[unlikely]] {
             return false;
         }
-        std::uint32_t const count = put_off_count.load(std::memory_order_relaxed);
-        put_off[count] = &runnable;
-        put_off_count.store(count + 1, std::memory_order_relaxed);
+        std::uint32_t const count = deferred_count.load(std::memory_order_relaxed);
+        deferred[count] = &runnable;
+        deferred_count.store(count + 1, std::memory_order_relaxed);
         leave();
         return true;
     }
-    /// Wakes all actors in `put_off`, which is empty afterwards. Only on the worker's own thread.
-    void look_at_put_off() noexcept;
+    /// Wakes all actors in `deferred`, which is empty afterwards. Only on the worker's own thread.
+    void flush_deferred() noexcept;
     // Takes half of the other one's ring and returns one of the actors.
     Runnable* steal_from(Worker& victim) noexcept;
 
@@ -146,11 +146,11 @@ struct alignas(128) Worker {
     bool retire() noexcept;
     bool is_replaced() const noexcept
     {
-        return trouble.load(std::memory_order_relaxed) == Trouble::replaced;
+        return health.load(std::memory_order_relaxed) == Health::replaced;
     }
     bool is_lost() const noexcept
     {
-        return trouble.load(std::memory_order_acquire) != Trouble::none &&
+        return health.load(std::memory_order_acquire) != Health::none &&
                !ended.load(std::memory_order_acquire);
     }
     // The thread ends: the others take what is left.
@@ -176,7 +176,7 @@ private:
     void share_ring() noexcept;
     Runnable* pop_ring() noexcept;
     void push_elsewhere(Runnable& runnable) noexcept;
-    void wake_put_off(std::uint32_t count) noexcept;
+    void wake_deferred(std::uint32_t count) noexcept;
 };
 
 } // namespace janus::detail

@@ -13,7 +13,7 @@ namespace janus::detail {
 
 class WorkerList {
 public:
-    static constexpr std::size_t most_spares = 64;
+    static constexpr std::size_t max_spares = 64;
 
     WorkerList() = default;
     WorkerList(WorkerList const&) = delete;
@@ -28,8 +28,8 @@ public:
     // Room for so many, and for spare ones.
     void reserve(std::size_t count)
     {
-        places_ = std::make_unique<Worker*[]>(count + most_spares);
-        limit_ = count + most_spares;
+        places_ = std::make_unique<Worker*[]>(count + max_spares);
+        limit_ = count + max_spares;
     }
     bool has_room() const noexcept { return size() < limit_; }
     Worker& add(Scheduler& scheduler)

@@ -21,7 +21,7 @@ public:
         }
         auto const limit = Clock::now() + std::chrono::microseconds(80);
         bool const has_found = poll([limit] {
-            give_way_to_threads();
+            yield_thread();
             return Clock::now() < limit;
         });
         misses_ = has_found && Clock::now() < limit ? 0 : std::min(misses_ + 1, 8U);

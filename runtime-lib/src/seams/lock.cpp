@@ -24,7 +24,7 @@ void SpinLock::wait() const noexcept
 {
     for (unsigned spins = 0; is_held_.load(std::memory_order_relaxed); ++spins) {
         if (spins >= 200) {
-            give_way_to_threads();
+            yield_thread();
         }
     }
 }

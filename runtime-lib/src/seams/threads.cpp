@@ -68,7 +68,7 @@ void EventCount::wake_all() noexcept
     platform::wake(epoch_, INT_MAX);
 }
 
-void give_way_to_threads() noexcept
+void yield_thread() noexcept
 {
     sched_yield();
 }
@@ -141,8 +141,8 @@ void WatchThread::run()
 }
 
 AlarmThread::AlarmThread(std::function<std::int64_t()> elapsed_nanoseconds,
-                         std::function<void()> ring)
-    : elapsed_nanoseconds_(std::move(elapsed_nanoseconds)), ring_(std::move(ring)), due_(never)
+                         std::function<void()> fire)
+    : elapsed_nanoseconds_(std::move(elapsed_nanoseconds)), fire_(std::move(fire)), due_(never)
 {
     thread_ = std::thread([this] { run(); });
 }
@@ -191,7 +191,7 @@ void AlarmThread::run()
         }
         due_ = never;
         lock.unlock();
-        ring_();
+        fire_();
         lock.lock();
     }
 }

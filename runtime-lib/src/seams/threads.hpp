@@ -47,7 +47,7 @@ private:
 };
 
 // Lets another thread of this processor go first, if there is one.
-void give_way_to_threads() noexcept;
+void yield_thread() noexcept;
 
 class WorkerThreads {
 public:
@@ -90,10 +90,10 @@ private:
     std::thread thread_;
 };
 
-// Calls `ring` at or soon after the earliest instant that was set.
+// Calls `fire` at or soon after the earliest instant that was set.
 class AlarmThread {
 public:
-    AlarmThread(std::function<std::int64_t()> elapsed_nanoseconds, std::function<void()> ring);
+    AlarmThread(std::function<std::int64_t()> elapsed_nanoseconds, std::function<void()> fire);
     ~AlarmThread();
     void set(std::int64_t due_milliseconds) noexcept;
     void stop();
@@ -102,7 +102,7 @@ private:
     void run();
 
     std::function<std::int64_t()> elapsed_nanoseconds_;
-    std::function<void()> ring_;
+    std::function<void()> fire_;
     std::mutex mutex_;
     std::condition_variable changed_;
     std::int64_t due_;

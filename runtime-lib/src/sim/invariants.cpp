@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "peer/peer.hpp"
 #include "placement/route.hpp"
 
@@ -69,15 +69,15 @@ std::string forgotten_monitor(Peers& node)
     node.runtime().for_each_cell([&](Cell& cell) {
         Signal const* const signal = cell.signals.load(std::memory_order_relaxed);
         signals_wait = signals_wait || (signal != nullptr && signal != no_signals);
-        if (cell.extras == nullptr) {
+        if (cell.cold_state == nullptr) {
             return;
         }
-        for (auto const& [number, watched] : cell.extras->watching) {
+        for (auto const& [number, watched] : cell.cold_state->watching) {
             if (is_elsewhere(watched.target)) {
                 awaited.insert(number);
             }
         }
-        for (auto const& [number, watcher] : cell.extras->monitors) {
+        for (auto const& [number, watcher] : cell.cold_state->monitors) {
             held.insert(number);
         }
     });
@@ -143,7 +143,7 @@ std::string unsettled_route(Runtime& node)
 {
     std::string found;
     node.for_each_cell([&](Cell& cell) {
-        if (cell.extras != nullptr && cell.extras->grain != nullptr &&
+        if (cell.cold_state != nullptr && cell.cold_state->grain != nullptr &&
             !static_cast<Route const*>(activation_of(cell).route())->is_settled()) {
             found = activation_of(cell).text() + " does not come to rest";
         }

@@ -114,7 +114,7 @@ TurnLimits SimExecutor::next_limits()
     TurnLimits limits;
     limits.messages = !faults_.yield && chance(8) ? 16 : 1;
     if (faults_.yield && chance(2)) {
-        limits.rounds = static_cast<std::uint16_t>(1 + random_.next() % 64);
+        limits.iterations = static_cast<std::uint16_t>(1 + random_.next() % 64);
     }
     return limits;
 }
@@ -217,11 +217,10 @@ bool SimExecutor::check_idle() noexcept
     return woke;
 }
 
-bool SimExecutor::somebody_waits_for_end() noexcept
+bool SimExecutor::has_end_waiter() noexcept
 {
-    return std::any_of(nodes_.begin(), nodes_.end(), [](Runtime* node) {
-        return node != nullptr && node->somebody_waits_for_end();
-    });
+    return std::any_of(nodes_.begin(), nodes_.end(),
+                       [](Runtime* node) { return node != nullptr && node->has_end_waiter(); });
 }
 
 // As a signal would; false if that has been tried.
@@ -263,7 +262,7 @@ bool SimExecutor::run_until(bool (*done)(void*), void* context, std::int64_t due
             return false;
         }
         if (now >= limits_.milliseconds * 1'000'000 && !told_to_end_) {
-            cut_off_ = !somebody_waits_for_end();
+            cut_off_ = !has_end_waiter();
             end_program();
             continue;
         }
@@ -274,7 +273,7 @@ bool SimExecutor::run_until(bool (*done)(void*), void* context, std::int64_t due
             continue;
         }
         // Nothing will ever happen: the moment to end a program that waits for its end.
-        if (!somebody_waits_for_end() || !end_program()) {
+        if (!has_end_waiter() || !end_program()) {
             return false;
         }
     }

@@ -64,7 +64,7 @@ private:
     void advance_to(std::int64_t nanoseconds);
     void let_bytes_arrive();
     bool check_idle() noexcept;
-    bool somebody_waits_for_end() noexcept;
+    bool has_end_waiter() noexcept;
     bool end_program() noexcept;
     void record(Cell const& cell, std::size_t node);
     bool chance(std::uint64_t one_in) { return random_.next() % one_in == 0; }

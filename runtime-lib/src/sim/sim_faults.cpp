@@ -96,12 +96,12 @@ SimFaults::SimFaults(Timeline& timeline, std::uint64_t seed, FaultKinds kinds, s
       kinds_(kinds.chosen_by(seed)), node_(node)
 {}
 
-bool SimFaults::strikes(Site site) noexcept
+bool SimFaults::should_inject(Site site) noexcept
 {
     switch (site) {
-    case Site::grain_sleeps:
+    case Site::grain_deactivates:
         return kinds_.sleep && chance(2);
-    case Site::node_is_crowded:
+    case Site::memory_pressure:
         return kinds_.sleep || kinds_.wake;
     case Site::mailbox_is_long:
         return chance(2);
@@ -112,9 +112,9 @@ bool SimFaults::strikes(Site site) noexcept
     case Site::commit_refused:
         return kinds_.refuse && chance(8);
     case Site::bug_hides_full_mailbox: // a second try would make up for these
-    case Site::bug_stalls_move:
+    case Site::bug_stalls_migration:
     case Site::bug_forgets_reminder:
-    case Site::bug_ignores_applicant:
+    case Site::bug_ignores_pending_subscriber:
         return kinds_.planted == site;
     default:
         return kinds_.planted == site && chance(4);

@@ -53,7 +53,7 @@ public:
     SimFaults(Timeline& timeline, std::uint64_t seed, FaultKinds kinds, std::size_t node = 0);
 
     FaultKinds const& kinds() const noexcept { return kinds_; }
-    bool strikes(Site site) noexcept override;
+    bool should_inject(Site site) noexcept override;
     void later(std::function<void()> call) override;
 
 private:

@@ -29,7 +29,7 @@ public:
     void claim(StoreClaim claim, Loaded done) override
     {
         perhaps_late([=, this] {
-            bool const is_unknown = faults_.strikes(Faults::Site::outcome_unknown);
+            bool const is_unknown = faults_.should_inject(Faults::Site::outcome_unknown);
             store_->claim(claim, [=](LoadResult found) {
                 done(is_unknown ? LoadResult{StoreStatus::unknown, {}} : std::move(found));
             });
@@ -56,16 +56,17 @@ public:
 private:
     void perhaps_late(std::function<void()> call)
     {
-        faults_.strikes(Faults::Site::commit_is_late) ? faults_.later(std::move(call)) : call();
+        faults_.should_inject(Faults::Site::commit_is_late) ? faults_.later(std::move(call))
+                                                            : call();
     }
 
     void commit_now(StoreWrite write, Committed done)
     {
-        if (faults_.strikes(Faults::Site::commit_refused)) {
+        if (faults_.should_inject(Faults::Site::commit_refused)) {
             done({StoreStatus::unavailable, 0});
             return;
         }
-        if (faults_.strikes(Faults::Site::outcome_unknown)) {
+        if (faults_.should_inject(Faults::Site::outcome_unknown)) {
             store_->commit(std::move(write), [](CommitResult) {});
             done({StoreStatus::unknown, 0});
             return;

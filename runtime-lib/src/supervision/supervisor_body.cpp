@@ -8,8 +8,8 @@
 #include <janus/detail/message/envelope.hpp>
 #include <janus/mailbox.hpp>
 
-#include "actor/extras.hpp"
-#include "actor/patience.hpp"
+#include "actor/cold_state.hpp"
+#include "actor/stop_grace.hpp"
 #include "message/call_chain.hpp"
 #include "message/runtime.hpp"
 
@@ -25,7 +25,7 @@ public:
     // `inner` is the table of a supervisor, null for other children; `cause` the request that waits
     // for the start, or null.
     StartCall(std::shared_ptr<Factory const> factory, std::shared_ptr<SupervisionTable> inner,
-              AnswerSlot* cause)
+              ReplySlot* cause)
         : factory_(std::move(factory)), inner_(std::move(inner)), cause_(cause)
     {}
 
@@ -39,7 +39,7 @@ public:
                 static_cast<SupervisorBody&>(*cell.body).use_table(inner_);
             }
         } catch (...) {
-            extras_of(cell).construction_failure = std::current_exception();
+            cold_state_of(cell).construction_failure = std::current_exception();
         }
     }
 
@@ -123,7 +123,7 @@ std::int64_t SupervisorBody::now() const noexcept
 
 bool SupervisorBody::is_root() noexcept
 {
-    return cell().extras == nullptr || cell().extras->supervisor.cell == nullptr;
+    return cell().cold_state == nullptr || cell().cold_state->supervisor.cell == nullptr;
 }
 
 Turn SupervisorBody::begin()
@@ -153,8 +153,8 @@ Turn SupervisorBody::begin()
     }
     dirty_ = true;
     trace(TraceEvent::Kind::supervisor_begins);
-    if (Witness* const witness = cell().runtime->witness()) {
-        show_rules(*witness, intensity);
+    if (SimulationObserver* const sim_observer = cell().runtime->sim_observer()) {
+        show_rules(*sim_observer, intensity);
     }
     return Turn::goes_on;
 }
@@ -196,7 +196,7 @@ ChildRecord& SupervisorBody::insert_child(ChildSpec spec, std::size_t position)
 void SupervisorBody::give_place(ChildRecord& child)
 {
     Cell& opened = open_down_cell(*cell().runtime, address_of(cell()));
-    extras_of(opened).crash_window = supervisor_->intensity().period.millis();
+    cold_state_of(opened).crash_window = supervisor_->intensity().period.millis();
     if (child.spec.factory()->shares_variables()) {
         share_variables(opened);
     }
@@ -315,12 +315,12 @@ void SupervisorBody::start_single()
 }
 
 // The request that waits for its start: of a member, of this supervisor, or of one above.
-AnswerSlot* SupervisorBody::cause_of(ChildRecord const& child) const noexcept
+ReplySlot* SupervisorBody::cause_of(ChildRecord const& child) const noexcept
 {
-    if (AnswerSlot* const waiter = child.start_waiter.answer_slot()) {
+    if (ReplySlot* const waiter = child.start_waiter.reply_slot()) {
         return waiter;
     }
-    AnswerSlot* const waiter = initial_ ? start_waiter_.answer_slot() : nullptr;
+    ReplySlot* const waiter = initial_ ? start_waiter_.reply_slot() : nullptr;
     return waiter != nullptr ? waiter : request_slot(cell().request);
 }
 
@@ -363,7 +363,7 @@ void SupervisorBody::stop(ChildRecord& child)
     child.limit = limit.is_infinite() ? ChildRecord::never : now() + limit.time().millis();
     trace(TraceEvent::Kind::child_stopping, &child);
     post_to(child.address, Signal::Kind::halt, ExitReason{ExitReason::shutdown{}}, child.limit);
-    post_hurry(child.grain, child.limit);
+    post_stop_notice(child.grain, child.limit);
 }
 
 void SupervisorBody::enforce_limits()
@@ -389,7 +389,7 @@ void SupervisorBody::children_have_started()
     if (!is_root()) {
         auto signal = std::make_unique<Signal>(Signal::Kind::started);
         signal->from = address_of(cell());
-        post_signal(cell().extras->supervisor, std::move(signal));
+        post_signal(cell().cold_state->supervisor, std::move(signal));
     }
     std::exchange(start_waiter_, {}).send();
     if (cell().request != 0) {

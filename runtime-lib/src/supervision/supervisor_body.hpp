@@ -76,7 +76,7 @@ private:
     void start_single();
     bool has_group() const noexcept;
     void start(ChildRecord& child);
-    AnswerSlot* cause_of(ChildRecord const& child) const noexcept;
+    ReplySlot* cause_of(ChildRecord const& child) const noexcept;
     void stop(ChildRecord& child);
     void enforce_limits();
     Turn finish();
@@ -95,7 +95,7 @@ private:
     void remove_ended_members();
     void update_pending();
     void arm_timer();
-    void show_rules(Witness& witness, Intensity intensity) const;
+    void show_rules(SimulationObserver& sim_observer, Intensity intensity) const;
     void trace(TraceEvent::Kind kind, ChildRecord const* child = nullptr,
                ExitReason const* reason = nullptr, std::string_view text = {}) const noexcept;
 

@@ -4,9 +4,9 @@
 
 #include <janus/detail/message/actor_traits.hpp>
 
-#include "actor/extras.hpp"
-#include "actor/patience.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/signals.hpp"
+#include "actor/stop_grace.hpp"
 #include "message/runtime.hpp"
 #include "supervision/restart_delay.hpp"
 #include "supervision/supervisor_body.hpp"
@@ -49,7 +49,7 @@ Turn SupervisorBody::handle(std::unique_ptr<Signal> signal)
         trace(TraceEvent::Kind::supervisor_ended, nullptr, &signal->reason);
         kill_children();
         return end_incarnation(cell(), signal->reason);
-    case What::hurry:
+    case What::notify_stop:
         for (auto const& child : children_) {
             announce_stop_of(*child);
         }
@@ -187,7 +187,7 @@ void SupervisorBody::plan_restart(ChildRecord& child)
         child.in_group = false;
     }
     if (strategy_ != Strategy::one_for_one && !child.is_member &&
-        !cell().runtime->strikes(Faults::Site::bug_restarts_wrongly)) {
+        !cell().runtime->should_inject(Faults::Site::bug_restarts_wrongly)) {
         plan_group(child);
     }
     for (auto const& other : children_) {

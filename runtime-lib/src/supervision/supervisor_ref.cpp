@@ -1,6 +1,6 @@
 #include <janus/supervisor.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "message/runtime.hpp"
 #include "supervision/root_supervisors.hpp"
@@ -16,7 +16,8 @@ namespace {
 // An order to a supervisor. One that is gone has done it already, or never can.
 template <class T, class Do> class Order final : public Call {
 public:
-    Order(AnswerOf<T>* slot, Do action) : waiter_(Reply<T>::adopt(slot)), action_(std::move(action))
+    Order(ReplySlotOf<T>* slot, Do action)
+        : waiter_(Reply<T>::adopt(slot)), action_(std::move(action))
     {}
 
     void run(Cell& cell) override
@@ -41,7 +42,7 @@ private:
     Do action_;
 };
 
-template <class T, class Do> void post_order(Address supervisor, AnswerOf<T>* slot, Do action)
+template <class T, class Do> void post_order(Address supervisor, ReplySlotOf<T>* slot, Do action)
 {
     post_call(supervisor, std::make_shared<Order<T, Do>>(slot, std::move(action)));
 }
@@ -49,12 +50,12 @@ template <class T, class Do> void post_order(Address supervisor, AnswerOf<T>* sl
 // `stop()` of a supervisor below another one is an order to that one, which must not restart it.
 class StopOrder final : public Call {
 public:
-    explicit StopOrder(AnswerOf<void>* slot) : slot_(slot) {}
+    explicit StopOrder(ReplySlotOf<void>* slot) : slot_(slot) {}
 
     void run(Cell& cell) override
     {
         Address const own = address_of(cell);
-        Address const parent = extras_of(cell).supervisor;
+        Address const parent = cold_state_of(cell).supervisor;
         post_order<void>(parent.cell == nullptr ? own : parent, slot_,
                          [own](SupervisorBody& body, Reply<void> waiter) {
                              body.stop_by_order(own, std::move(waiter));
@@ -63,7 +64,7 @@ public:
     void refuse() noexcept override { Reply<void>::adopt(slot_).send(); }
 
 private:
-    AnswerOf<void>* const slot_;
+    ReplySlotOf<void>* const slot_;
 };
 
 } // namespace
@@ -75,7 +76,7 @@ Body* make_supervisor_body(Cell& cell, std::unique_ptr<Supervisor> supervisor,
 }
 
 Address start_root(Runtime& runtime, std::unique_ptr<Supervisor> supervisor, std::string_view name,
-                   std::shared_ptr<SupervisionTable>& table, AnswerOf<void>* started)
+                   std::shared_ptr<SupervisionTable>& table, ReplySlotOf<void>* started)
 {
     Cell& cell = open_cell(runtime);
     auto* const body = new SupervisorBody(cell, std::move(supervisor), name);
@@ -88,12 +89,12 @@ Address start_root(Runtime& runtime, std::unique_ptr<Supervisor> supervisor, std
     return address;
 }
 
-void order_stop(Address supervisor, AnswerOf<void>* stopped)
+void order_stop(Address supervisor, ReplySlotOf<void>* stopped)
 {
     post_call(supervisor, std::make_shared<StopOrder>(stopped));
 }
 
-void order_stop_child(Address supervisor, String id, AnswerOf<void>* stopped)
+void order_stop_child(Address supervisor, String id, ReplySlotOf<void>* stopped)
 {
     post_order<void>(supervisor, stopped,
                      [id = std::move(id)](SupervisorBody& body, Reply<void> waiter) {
@@ -102,7 +103,7 @@ void order_stop_child(Address supervisor, String id, AnswerOf<void>* stopped)
 }
 
 void order_start_child(Address supervisor, String id, std::shared_ptr<Factory const> factory,
-                       AnswerOf<Address>* started)
+                       ReplySlotOf<Address>* started)
 {
     post_order<Address>(supervisor, started,
                         [id = std::move(id), factory = std::move(factory)](SupervisorBody& body,
@@ -116,7 +117,7 @@ Address find_child(SupervisionTable const& table, String const& id)
     return table.find(id);
 }
 
-Address started_child(AnswerOf<Address> const& slot, String const& id)
+Address started_child(ReplySlotOf<Address> const& slot, String const& id)
 {
     if (slot.result->is_ok()) {
         return **slot.result;

@@ -1,5 +1,5 @@
 #include "message/runtime.hpp"
-#include "message/witness.hpp"
+#include "message/simulation_observer.hpp"
 #include "supervision/supervisor_body.hpp"
 #include "supervision/supervisor_rules.hpp"
 
@@ -23,7 +23,7 @@ ChildRules rules_of(ChildSpec const& spec)
 
 } // namespace
 
-void SupervisorBody::show_rules(Witness& witness, Intensity intensity) const
+void SupervisorBody::show_rules(SimulationObserver& sim_observer, Intensity intensity) const
 {
     std::vector<ChildRules> children(children_.size() + pools_.size());
     for (auto const& child : children_) {
@@ -32,24 +32,24 @@ void SupervisorBody::show_rules(Witness& witness, Intensity intensity) const
     for (Pool const& pool : pools_) {
         children[pool.position] = rules_of(pool.spec);
     }
-    witness.supervises(cell(),
-                       {.strategy = strategy_,
-                        .auto_shutdown = auto_shutdown_,
-                        .max_restarts = intensity.max_restarts,
-                        .period = intensity.period.millis(),
-                        .base = backoff_.base().millis(),
-                        .cap = backoff_.cap().millis(),
-                        .jitter = backoff_.jitter(),
-                        .reset_after = backoff_.reset_after().millis()},
-                       std::move(children));
+    sim_observer.supervises(cell(),
+                            {.strategy = strategy_,
+                             .auto_shutdown = auto_shutdown_,
+                             .max_restarts = intensity.max_restarts,
+                             .period = intensity.period.millis(),
+                             .base = backoff_.base().millis(),
+                             .cap = backoff_.cap().millis(),
+                             .jitter = backoff_.jitter(),
+                             .reset_after = backoff_.reset_after().millis()},
+                            std::move(children));
 }
 
 void SupervisorBody::trace(TraceEvent::Kind kind, ChildRecord const* child,
                            ExitReason const* reason, std::string_view text) const noexcept
 {
     Tracer* const tracer = cell().runtime->tracer();
-    Witness* const witness = cell().runtime->witness();
-    if (tracer == nullptr && witness == nullptr) {
+    SimulationObserver* const sim_observer = cell().runtime->sim_observer();
+    if (tracer == nullptr && sim_observer == nullptr) {
         return;
     }
     TraceEvent event;
@@ -68,8 +68,8 @@ void SupervisorBody::trace(TraceEvent::Kind kind, ChildRecord const* child,
     if (tracer != nullptr) {
         tracer->event(event);
     }
-    if (witness != nullptr) {
-        witness->supervisor_event(cell(), event);
+    if (sim_observer != nullptr) {
+        sim_observer->supervisor_event(cell(), event);
     }
 }
 

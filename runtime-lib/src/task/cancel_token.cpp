@@ -9,7 +9,7 @@
 #include <janus/detail/seams/lock.hpp>
 #include <janus/values/panic.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "scheduler/this_thread.hpp"
@@ -27,15 +27,15 @@ public:
     {
         if (detail::Cell* const cell = detail::this_thread().cell) {
             owner_ = detail::address_of(*cell);
-            incarnation_ = detail::extras_of(*cell).incarnation;
-            cell->extras->awaits_token = true;
+            incarnation_ = detail::cold_state_of(*cell).incarnation;
+            cell->cold_state->awaits_token = true;
         }
     }
 
     detail::Address owner() const noexcept { return owner_; }
     void call(detail::Cell const& cell) const
     {
-        if (cell.extras->incarnation == incarnation_) {
+        if (cell.cold_state->incarnation == incarnation_) {
             function_();
         }
     }

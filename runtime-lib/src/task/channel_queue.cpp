@@ -158,7 +158,7 @@ OneOperation::Wait::Wait(ChannelShare const& on, bool sends, void* slot, std::so
                                           std::source_location where)
 {
     Cell& cell = this_thread().cell != nullptr ? *this_thread().cell : current_cell();
-    bool const goes_on = may_go_on(cell);
+    bool const goes_on = may_continue(cell);
     if (!goes_on && must_cancel(cell)) {
         wait_.emplace(channel, sends, slot, where);
         return;

@@ -9,7 +9,7 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/spawn.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "message/runtime.hpp"
 #include "task/task_group.hpp"
@@ -59,9 +59,9 @@ std::shared_ptr<detail::TaskGroup> open_group(std::int64_t limit)
 {
     detail::Cell& cell = detail::current_cell();
     auto group = std::make_shared<detail::TaskGroup>(cell, detail::TaskGroup::Kind::nursery, limit);
-    detail::Extras& extras = detail::extras_of(cell);
-    group->outer = extras.scopes;
-    extras.scopes = group.get();
+    detail::ColdState& cold_state = detail::cold_state_of(cell);
+    group->outer = cold_state.scopes;
+    cold_state.scopes = group.get();
     return group;
 }
 

@@ -53,7 +53,7 @@ private:
     LockOf lock_of_;
 };
 
-std::size_t any_of_them(Cell& cell, std::size_t count) noexcept
+std::size_t pick_start_index(Cell& cell, std::size_t count) noexcept
 {
     if (count < 2) {
         return 0;
@@ -83,7 +83,7 @@ void Selection::begin(Cell& cell, std::span<ChannelOperation* const> operations,
     AllLocked const locked(operations,
                            [](ChannelQueue& queue) -> SpinLock& { return queue.lock_; });
     std::size_t const count = operations.size();
-    std::size_t const first = any_of_them(cell, count);
+    std::size_t const first = pick_start_index(cell, count);
     int open = 0;
     for (std::size_t i = 0; i < count; ++i) {
         ChannelOperation& operation = *operations[(first + i) % count];
@@ -128,11 +128,11 @@ Selecting::Wait::Wait()
 [[gnu::flatten]] bool Selecting::await_ready()
 {
     detail::Cell& cell = detail::current_cell();
-    if (!detail::may_go_on(cell)) {
+    if (!detail::may_continue(cell)) {
         return false;
     }
     // One lock at a time will do to find a case that is ready; to know that none is takes all.
-    std::size_t at = detail::any_of_them(cell, operations_.size());
+    std::size_t at = detail::pick_start_index(cell, operations_.size());
     for (std::size_t left = operations_.size(); left > 0; --left) {
         if (operations_[at]->queue->attempt(*operations_[at])) {
             chosen_ = static_cast<int>(at);

@@ -4,47 +4,47 @@
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "message/runtime.hpp"
+#include "seams/blocking_pool.hpp"
 #include "seams/lock.hpp"
-#include "seams/side_threads.hpp"
 
 namespace janus::detail {
 
 // The side thread and the actor agree here on who is still there.
-struct BlockingJob::Meeting {
+struct BlockingJob::Rendezvous {
     Lock lock;
     Cell* cell = nullptr;
 };
 
-BlockingJob::BlockingJob() : meeting_(std::make_unique<Meeting>()) {}
+BlockingJob::BlockingJob() : rendezvous_(std::make_unique<Rendezvous>()) {}
 
 BlockingJob::~BlockingJob() = default;
 
 void BlockingJob::start(std::shared_ptr<BlockingJob> const& self)
 {
-    run_on_side_thread([self] { self->run(); });
+    run_on_blocking_pool([self] { self->run(); });
 }
 
 void BlockingJob::finish() noexcept
 {
-    LockGuard const guard(meeting_->lock);
+    LockGuard const guard(rendezvous_->lock);
     finished_.store(true, std::memory_order_release);
-    if (meeting_->cell != nullptr) {
-        wake(*meeting_->cell);
+    if (rendezvous_->cell != nullptr) {
+        wake(*rendezvous_->cell);
     }
 }
 
 void BlockingJob::wait_in(Cell& cell) noexcept
 {
-    LockGuard const guard(meeting_->lock);
-    meeting_->cell = &cell;
+    LockGuard const guard(rendezvous_->lock);
+    rendezvous_->cell = &cell;
 }
 
 void BlockingJob::leave() noexcept
 {
-    LockGuard const guard(meeting_->lock);
-    meeting_->cell = nullptr;
+    LockGuard const guard(rendezvous_->lock);
+    rendezvous_->cell = nullptr;
 }
 
 bool BlockingWait::await_suspend(std::coroutine_handle<> caller)
@@ -65,8 +65,9 @@ bool BlockingWait::is_ready(Waiter const& waiter) noexcept
 {
     auto const& self = static_cast<BlockingWait const&>(waiter);
     if (!self.has_started_) {
-        Extras const* const extras = current_cell().extras;
-        if (extras != nullptr && extras->grain != nullptr && extras->grain->has_unstored_turns()) {
+        ColdState const* const cold_state = current_cell().cold_state;
+        if (cold_state != nullptr && cold_state->grain != nullptr &&
+            cold_state->grain->has_unstored_turns()) {
             return false;
         }
         self.has_started_ = true;

@@ -6,9 +6,9 @@
 
 #include <janus/detail/actor/cancellation.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
-#include "actor/patience.hpp"
+#include "actor/stop_grace.hpp"
 #include "message/signal.hpp"
 
 namespace janus::detail {
@@ -132,11 +132,11 @@ void TaskGroup::abandon() noexcept
     }
 }
 
-void TaskGroup::hurry(std::int64_t limit)
+void TaskGroup::notify_stop(std::int64_t limit)
 {
     LockGuard guard(lock_);
     for (TaskRecord const* record = first_; record != nullptr; record = record->next_) {
-        post_hurry(record->cell_, limit);
+        post_stop_notice(record->cell_, limit);
     }
 }
 
@@ -154,8 +154,8 @@ NurseryOutcome TaskGroup::close(BlockExit& exit)
         closed_ = true;
     }
     watch.reset();
-    Extras& extras = extras_of(parent_);
-    extras.scopes = outer;
+    ColdState& cold_state = cold_state_of(parent_);
+    cold_state.scopes = outer;
     bool const interrupted = [&] {
         if (!exit.failed()) {
             return false;

@@ -41,7 +41,7 @@ public:
 
     // Only on the parent's turn.
     void abandon() noexcept override;
-    void hurry(std::int64_t limit) override;
+    void notify_stop(std::int64_t limit) override;
     NurseryOutcome close(BlockExit& exit);
     std::shared_ptr<void> watch; // what cancels it from outside, until it is closed
 

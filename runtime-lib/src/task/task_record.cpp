@@ -6,10 +6,10 @@
 #include <janus/spawn.hpp>
 #include <janus/values/panic.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "actor/lifecycle.hpp"
-#include "actor/patience.hpp"
+#include "actor/stop_grace.hpp"
 #include "actor/turn.hpp"
 #include "message/call_chain.hpp"
 #include "message/runtime.hpp"
@@ -40,9 +40,9 @@ private:
 
 // A link in the chain of who asks whom: the spawner waits for the task. It counts as answered while
 // that is not so.
-class TaskLink final : public AnswerSlot {
+class TaskLink final : public ReplySlot {
 public:
-    TaskLink(Cell& spawner, bool is_awaited) : AnswerSlot(own_operations)
+    TaskLink(Cell& spawner, bool is_awaited) : ReplySlot(own_operations)
     {
         wait_with(*this, spawner);
         deadline = parent != nullptr ? parent->deadline : TimerWheel::never;
@@ -50,30 +50,30 @@ public:
     }
 
 private:
-    static void destroy(AnswerSlot* slot) noexcept { delete static_cast<TaskLink*>(slot); }
-    static constexpr AnswerOperations own_operations{nullptr, &destroy, false};
+    static void destroy(ReplySlot* slot) noexcept { delete static_cast<TaskLink*>(slot); }
+    static constexpr ReplyOperations own_operations{nullptr, &destroy, false};
 };
 
 std::shared_ptr<TaskGroup> loose_group(Cell& cell)
 {
-    Extras& extras = extras_of(cell);
-    if (extras.loose_tasks == nullptr) {
-        extras.loose_tasks = std::make_shared<TaskGroup>(cell, TaskGroup::Kind::loose, 0);
+    ColdState& cold_state = cold_state_of(cell);
+    if (cold_state.loose_tasks == nullptr) {
+        cold_state.loose_tasks = std::make_shared<TaskGroup>(cell, TaskGroup::Kind::loose, 0);
     }
-    return std::static_pointer_cast<TaskGroup>(extras.loose_tasks);
+    return std::static_pointer_cast<TaskGroup>(cold_state.loose_tasks);
 }
 
 // The new cell takes these over from the one that spawns it.
-void inherit(Cell& cell, Cell& spawner, AnswerSlot* link, bool shares)
+void inherit(Cell& cell, Cell& spawner, ReplySlot* link, bool shares)
 {
-    Extras& extras = extras_of(cell);
-    extras.acts_for = own_address();
+    ColdState& cold_state = cold_state_of(cell);
+    cold_state.acts_for = own_address();
     RequestShare(link).give_to(cell);
     if (shares) {
-        extras.strand = StrandRef(&own_strand(spawner));
+        cold_state.strand = StrandRef(&own_strand(spawner));
     }
-    if (spawner.extras != nullptr && spawner.extras->patience != nullptr) {
-        lose_patience(cell, spawner.extras->patience->limit);
+    if (spawner.cold_state != nullptr && spawner.cold_state->stop_grace != nullptr) {
+        begin_stop_grace(cell, spawner.cold_state->stop_grace->limit);
     }
 }
 
@@ -109,7 +109,7 @@ void TaskRecord::cancel() noexcept
 void TaskRecord::add_waiter(Cell& cell)
 {
     if (link_ != nullptr && &cell == link_->waiter) {
-        link_->state.store(AnswerSlot::open, std::memory_order_release);
+        link_->state.store(ReplySlot::open, std::memory_order_release);
     }
     LockGuard guard(lock_);
     waiters_.push_back(&cell);
@@ -178,7 +178,7 @@ Address start_task(Behaviour behaviour, std::shared_ptr<TaskRecord> record,
     inherit(cell, spawner, record->link_, shares);
     Address const address = address_of(cell);
     record->cell_ = address;
-    extras_of(cell).task = record;
+    cold_state_of(cell).task = record;
     cell.body = new TaskBody(std::move(behaviour), record);
     // Once it is in the group, others may start it.
     if (record->group_->enter(*record)) {

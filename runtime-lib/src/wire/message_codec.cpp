@@ -21,7 +21,7 @@ constexpr std::int64_t max_wait_milliseconds = std::int64_t{1} << 50;
 // What else the envelope holds: who asks with this message, and how long.
 void write_request(ValueWriter& writer, Envelope const& envelope, ReferenceTable& table)
 {
-    AnswerSlot* const slot = request_slot(envelope.slot);
+    ReplySlot* const slot = request_slot(envelope.slot);
     bool const acknowledged = is_acknowledged(envelope.slot);
     if (slot == nullptr || !slot->operations->is_request ||
         (!acknowledged && !writer.has_call(*slot))) {
@@ -47,7 +47,7 @@ void read_request(ValueReader& reader, Envelope& envelope, ReferenceTable& table
     if (reader.failed() || place == 0 || place > reader.calls().size()) {
         return;
     }
-    AnswerSlot* slot = reader.calls()[place - 1].slot;
+    ReplySlot* slot = reader.calls()[place - 1].slot;
     if (acknowledged) {
         // The envelope holds a sending copy, else a share of who handles the request.
         slot = reader.open_call(place - 1, reply_wire_type<void>);

@@ -18,15 +18,15 @@ bool RemoteCall::answer(std::string_view bytes, ReferenceTable& table)
         return true;
     }
     // Else somebody else was faster: the caller may have the answer of another copy.
-    if (begin_answer(*slot_)) {
+    if (begin_reply(*slot_)) {
         if (type_->begin != nullptr && reader.expect(wire_field::content)) {
             reader.read_guarded(wire_field::content, type_->begin(*slot_), *type_->content);
         }
         if (reader.failed()) {
-            slot_->state.store(AnswerSlot::open, std::memory_order_release);
+            slot_->state.store(ReplySlot::open, std::memory_order_release);
             fail(AskError{AskError::NoReply{}});
         } else {
-            publish_answer_now(*slot_);
+            publish_reply_now(*slot_);
         }
     }
     reader.drop_calls(AskError{AskError::NoReply{}});

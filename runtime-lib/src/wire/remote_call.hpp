@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include <janus/detail/message/answer_slot.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/wire/wire_type.hpp>
 #include <janus/values/ask_error.hpp>
 
@@ -20,7 +20,7 @@ class ReferenceTable;
 class RemoteCall {
 public:
     // Adds a sending copy of its own.
-    RemoteCall(std::uint64_t number, AnswerSlot& slot, ReplyWireType const& type) noexcept
+    RemoteCall(std::uint64_t number, ReplySlot& slot, ReplyWireType const& type) noexcept
         : number_(number), slot_(&slot), type_(&type)
     {
         add_sender(slot);
@@ -44,7 +44,7 @@ public:
 
     // As the other node calls it.
     std::uint64_t number() const noexcept { return number_; }
-    AnswerSlot const* slot() const noexcept { return slot_; }
+    ReplySlot const* slot() const noexcept { return slot_; }
     // Nobody waits for the answer any more.
     bool is_abandoned() const noexcept { return slot_->is_abandoned(); }
 
@@ -58,7 +58,7 @@ public:
 
 private:
     std::uint64_t number_;
-    AnswerSlot* slot_; // null once moved away
+    ReplySlot* slot_; // null once moved away
     ReplyWireType const* type_;
 };
 

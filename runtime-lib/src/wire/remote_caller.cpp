@@ -19,7 +19,7 @@ EncodedReply encode_error(AskError const& error, ReferenceTable& table)
     return {writer.take_bytes(), {}};
 }
 
-EncodedReply encode_reply(AnswerSlot const& slot, ReplyWireType const& type, ReferenceTable& table)
+EncodedReply encode_reply(ReplySlot const& slot, ReplyWireType const& type, ReferenceTable& table)
 {
     AskError const* error = nullptr;
     void const* const value = type.look(slot, error);
@@ -35,9 +35,9 @@ EncodedReply encode_reply(AnswerSlot const& slot, ReplyWireType const& type, Ref
 }
 
 // Lives until the slot is answered.
-class RemoteCaller final : public AnswerListener, public Pooled {
+class RemoteCaller final : public ReplyListener, public Pooled {
 public:
-    RemoteCaller(std::uint64_t call, AnswerSlot& slot, ReplyWireType const& type,
+    RemoteCaller(std::uint64_t call, ReplySlot& slot, ReplyWireType const& type,
                  ReferenceTable& table)
         : call_(call), slot_(slot), type_(type), table_(table)
     {
@@ -54,16 +54,16 @@ public:
 
 private:
     std::uint64_t const call_;
-    AnswerSlot& slot_; // the waiting end
+    ReplySlot& slot_; // the waiting end
     ReplyWireType const& type_;
     ReferenceTable& table_;
 };
 
 } // namespace
 
-AnswerSlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type, ReferenceTable& table)
+ReplySlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type, ReferenceTable& table)
 {
-    AnswerSlot* const slot = type.create();
+    ReplySlot* const slot = type.create();
     begin_sending(*slot, 2); // the waiting end, and the sending copies
     slot->listener = new RemoteCaller(call, *slot, type, table);
     return slot;

@@ -12,8 +12,7 @@ namespace janus::detail {
 class ReferenceTable;
 
 // Yields the first sending copy. Who handles the request may add an owner.
-AnswerSlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type,
-                               ReferenceTable& table);
+ReplySlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type, ReferenceTable& table);
 
 // For a call without a slot.
 void send_error(std::uint64_t call, AskError const& error, ReferenceTable& table);

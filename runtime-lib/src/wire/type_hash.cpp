@@ -98,7 +98,7 @@ private:
     void walk_reply(ReplyWireType const& answer)
     {
         if (answer.begin != nullptr) {
-            AnswerSlot* const slot = answer.create();
+            ReplySlot* const slot = answer.create();
             element(answer.begin(*slot), *answer.content);
             drop_owner(*slot);
         }

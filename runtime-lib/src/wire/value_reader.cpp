@@ -425,7 +425,7 @@ void ValueReader::drop_calls(AskError const& error)
     }
 }
 
-AnswerSlot* ValueReader::open_call(std::size_t place, ReplyWireType const& type)
+ReplySlot* ValueReader::open_call(std::size_t place, ReplyWireType const& type)
 {
     if (place >= calls_.size()) {
         return nullptr;
@@ -449,7 +449,7 @@ void ValueReader::read_reply(u128 number, void* value, ReplyWireType const& answ
     if (number == 0) {
         return;
     }
-    AnswerSlot* const slot =
+    ReplySlot* const slot =
         number > calls_.size() ? nullptr : open_call(static_cast<std::size_t>(number) - 1, answer);
     if (slot == nullptr) {
         return fail("is a reply to nobody");

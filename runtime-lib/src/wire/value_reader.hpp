@@ -37,7 +37,7 @@ public:
     // The callers that replies belong to, each with its slot once a reply was read.
     struct Call {
         std::uint64_t number;
-        AnswerSlot* slot = nullptr;
+        ReplySlot* slot = nullptr;
         ReplyWireType const* type = nullptr;
     };
     // Before everything else.
@@ -46,7 +46,7 @@ public:
     void drop_calls(AskError const& error);
     std::vector<Call> const& calls() const { return calls_; }
     // A new sending copy; null if there is no such caller, or if it waits for something else.
-    AnswerSlot* open_call(std::size_t place, ReplyWireType const& type);
+    ReplySlot* open_call(std::size_t place, ReplyWireType const& type);
 
     bool failed() const { return !reason_.empty(); }
     void fail(std::string_view reason);

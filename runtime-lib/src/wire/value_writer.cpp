@@ -218,11 +218,11 @@ void ValueWriter::write_pid(Pid pid)
 // The number of the call in the message, from 1 on; 0 answers nobody.
 void ValueWriter::write_reply(void const* value, ReplyWireType const& answer)
 {
-    AnswerSlot* const slot = answer.slot_of(value);
+    ReplySlot* const slot = answer.slot_of(value);
     append_varint(bytes_, slot == nullptr ? 0 : add_call(*slot, answer) + 1);
 }
 
-std::size_t ValueWriter::add_call(AnswerSlot& slot, ReplyWireType const& type)
+std::size_t ValueWriter::add_call(ReplySlot& slot, ReplyWireType const& type)
 {
     auto const [entry, is_new] = places_.try_emplace(&slot, calls_.size());
     if (is_new) {

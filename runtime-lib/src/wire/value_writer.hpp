@@ -31,8 +31,8 @@ public:
     }
 
     // The place of the caller among `calls`; it is added if it is new.
-    std::size_t add_call(AnswerSlot& slot, ReplyWireType const& type);
-    bool has_call(AnswerSlot const& slot) const { return places_.contains(&slot); }
+    std::size_t add_call(ReplySlot& slot, ReplyWireType const& type);
+    bool has_call(ReplySlot const& slot) const { return places_.contains(&slot); }
 
     bool failed() const { return !reason_.empty(); }
     std::string const& reason() const { return reason_; }
@@ -56,8 +56,8 @@ private:
     std::string bytes_;
     std::string reason_;
     std::vector<RemoteCall> calls_;
-    std::unordered_map<AnswerSlot const*, std::size_t> places_; // of the calls
-    WireKind element_kind_ = WireKind::null;                    // of the content written last
+    std::unordered_map<ReplySlot const*, std::size_t> places_; // of the calls
+    WireKind element_kind_ = WireKind::null;                   // of the content written last
     bool in_sequence_ = false;
     int depth_ = 0;
 };

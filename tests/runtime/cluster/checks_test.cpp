@@ -73,7 +73,7 @@ TEST_CASE("planted bugs of grains are found without the help of the program", "[
     must_find(Site::bug_sends_before_commit, "before its state was stored", workload);
     must_find(Site::bug_delivers_twice, "has arrived twice", workload);
     must_find(Site::bug_leaves_early, "was overtaken", workload);
-    must_find(Site::bug_stalls_move, "its messages wait too long", workload);
+    must_find(Site::bug_stalls_migration, "its messages wait too long", workload);
     must_find(Site::bug_reminds_early, "has come early", workload);
 }
 #endif
@@ -105,11 +105,12 @@ TEST_CASE("a node that does not stop at a full mailbox is found", "[cluster]")
 
 TEST_CASE("a grain that other nodes cannot reach is found, though none has tried", "[cluster]")
 {
-    must_find(Site::bug_ignores_applicant, "does not answer", [](std::uint64_t seed, Planted bug) {
-        Grains sim(seed, 2, "none", bug);
-        sim.ask(1, 1);
-        return sim.finish();
-    });
+    must_find(Site::bug_ignores_pending_subscriber, "does not answer",
+              [](std::uint64_t seed, Planted bug) {
+                  Grains sim(seed, 2, "none", bug);
+                  sim.ask(1, 1);
+                  return sim.finish();
+              });
 }
 
 TEST_CASE("a grain that is busy for long breaks no invariant", "[cluster]")

@@ -20,7 +20,7 @@ TEST_CASE("planted bugs of a cluster are found within 200 seeds", "[cluster]")
 {
     using Site = janus::Faults::Site;
     for (Site const bug :
-         {Site::bug_serves_alone, Site::bug_answers_without_lease, Site::bug_takes_from_living,
+         {Site::bug_serves_alone, Site::bug_replies_without_lease, Site::bug_takes_from_living,
           Site::bug_leaves_early, Site::bug_writes_nothing_back}) {
         std::uint64_t seed = 1;
         while (run_workload(seed, bug).empty()) {

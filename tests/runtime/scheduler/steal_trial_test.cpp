@@ -38,7 +38,7 @@ TEST_CASE("stealing that gains little is followed by rests that grow", "[schedul
     REQUIRE(trial.judge(Sample{now, 3'300, 0}) == Verdict::lost); // 1,150 a millisecond
     REQUIRE(!trial.runs());
     REQUIRE(!trial.is_eager(now));
-    std::int64_t rest = StealTrial::shortest_rest;
+    std::int64_t rest = StealTrial::min_backoff;
     for (int i = 0; i < 8; ++i) {
         REQUIRE(trial.rests(now + rest - 1));
         REQUIRE(!trial.rests(now + rest));
@@ -46,7 +46,7 @@ TEST_CASE("stealing that gains little is followed by rests that grow", "[schedul
         trial.begin(Sample{again - millisecond, 0, 0}, Sample{again, 1'000, 0});
         now = again + StealTrial::duration;
         REQUIRE(trial.judge(Sample{now, 2'000, 0}) == Verdict::lost);
-        rest = std::min(2 * rest, StealTrial::shortest_rest << StealTrial::most_doublings);
+        rest = std::min(2 * rest, StealTrial::min_backoff << StealTrial::max_doublings);
     }
 }
 

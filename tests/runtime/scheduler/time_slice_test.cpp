@@ -18,7 +18,7 @@ TEST_CASE("a turn of slow rounds gets no more", "[fairness]")
 {
     TimeSlice slice;
     slice.begin(7, 1'000);
-    REQUIRE_FALSE(slice.extend(7, 1'000 + TimeSlice::brief));
+    REQUIRE_FALSE(slice.extend(7, 1'000 + TimeSlice::max_extensible_time));
 }
 
 TEST_CASE("the time slice of one turn is not the next one's", "[fairness]")

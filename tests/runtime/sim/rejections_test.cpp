@@ -176,7 +176,7 @@ TEST_CASE("no damaged byte of a conversation hurts a node, before the hello or a
     Hello probes = Impostor::hello();
     probes.probes = true;
     std::string data = to_frame(Impostor::hello()) + to_frame(MailboxFrame{grain, true}) +
-                       to_frame(ControlFrame{grain, {GrainNote::subscribe, 1}}) +
+                       to_frame(ControlFrame{grain, {GrainControl::subscribe, 1}}) +
                        to_frame(Received{});
     append_message(data, *janus::encode(MessageHead{grain, "wire_sample.PortMsg", 1, {grain}}),
                    "\x0A");

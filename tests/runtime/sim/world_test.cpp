@@ -161,7 +161,7 @@ TEST_CASE("whatever happens to the nodes, the invariants hold and nothing leaks"
 TEST_CASE("planted bugs are found within 100 seeds", "[world]")
 {
     using Site = janus::Faults::Site;
-    CHECK(first_violation(Site::bug_answers_twice) == "node 1: an ask was answered twice");
+    CHECK(first_violation(Site::bug_replies_twice) == "node 1: an ask was answered twice");
     CHECK(first_violation(Site::bug_forgets_monitor) ==
           "node 1: a monitor of an actor on another node can never fire");
 }

@@ -19,7 +19,7 @@ public:
     }
 
 private:
-    bool strikes(Site site) noexcept override
+    bool should_inject(Site site) noexcept override
     {
         return site == Site::outcome_unknown && std::exchange(is_armed_, false);
     }

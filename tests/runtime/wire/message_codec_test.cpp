@@ -115,7 +115,7 @@ TEST_CASE("a reply crosses two nodes, and its answer finds the way back")
     auto once = unpacked<PortMsg::Count>(nodes.b.receive(bytes, port_type));
     bytes = nodes.b.send(packed(std::move(once)));
     auto twice = unpacked<PortMsg::Count>(nodes.a.receive(bytes, port_type));
-    CHECK_FALSE(caller.is_answered());
+    CHECK_FALSE(caller.has_reply());
     twice.reply.send(twice.by * 2);
     CHECK(caller.take().unwrap() == 8);
     CHECK(nodes.a.calls.empty());
@@ -130,7 +130,7 @@ TEST_CASE("whoever drops a reply from another node answers NoReply")
     {
         auto const got = unpacked<PortMsg::Count>(nodes.b.receive(bytes, port_type));
         janus::Reply<std::int64_t> const copy = got.reply;
-        CHECK_FALSE(caller.is_answered());
+        CHECK_FALSE(caller.has_reply());
     }
     CHECK(caller.error() == String("NoReply"));
 }
@@ -196,7 +196,7 @@ TEST_CASE("a request keeps its slot and its time on another node")
     CHECK_FALSE(janus::detail::is_acknowledged(envelope->slot));
     CHECK(slot->deadline == 350);
     auto got = unpacked<PortMsg::Count>(envelope);
-    CHECK(got.reply.answer_slot() == slot);
+    CHECK(got.reply.reply_slot() == slot);
     got.reply.send(1);
     janus::detail::drop_owner(*slot);
     CHECK(caller.take().unwrap() == 1);
@@ -216,7 +216,7 @@ TEST_CASE("the acknowledgement of a message crosses")
     REQUIRE(janus::detail::is_acknowledged(envelope->slot));
     auto taken = janus::Reply<void>::adopt(janus::detail::request_slot(envelope->slot));
     (void)unpacked<PortMsg::Meet>(envelope);
-    CHECK_FALSE(caller.is_answered());
+    CHECK_FALSE(caller.has_reply());
     taken.send();
     CHECK(caller.take().is_ok());
 }

@@ -135,8 +135,8 @@ public:
 
     // Once: the first sending copy.
     janus::Reply<T> reply() { return janus::Reply<T>::adopt(owner_.slot); }
-    AnswerSlot& slot() { return *owner_.slot; }
-    bool is_answered() const { return owner_.slot->is_answered(); }
+    ReplySlot& slot() { return *owner_.slot; }
+    bool has_reply() const { return owner_.slot->has_reply(); }
     janus::Result<T> take() { return owner_.take(); }
     janus::String error() { return janus::error_name(owner_.take().error()); }
 

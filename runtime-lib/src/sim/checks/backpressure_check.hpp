@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "message/witness.hpp"
+#include "message/simulation_observer.hpp"
 #include "sim/checks/verdict.hpp"
 
 namespace janus::detail {

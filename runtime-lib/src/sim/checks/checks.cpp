@@ -2,7 +2,7 @@
 
 #include <janus/detail/scheduler/current.hpp>
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -13,7 +13,7 @@ namespace {
 GrainActivation* grain_in(Cell* cell)
 {
     bool const is_grain =
-        cell != nullptr && cell->extras != nullptr && cell->extras->grain != nullptr;
+        cell != nullptr && cell->cold_state != nullptr && cell->cold_state->grain != nullptr;
     return is_grain && cell->runtime->nodes != nullptr ? &activation_of(*cell) : nullptr;
 }
 

@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "message/witness.hpp"
+#include "message/simulation_observer.hpp"
 #include "sim/checks/backpressure_check.hpp"
 #include "sim/checks/commit_check.hpp"
 #include "sim/checks/order_check.hpp"
@@ -14,7 +14,7 @@
 
 namespace janus::detail {
 
-class Checks final : public Witness {
+class Checks final : public SimulationObserver {
 public:
     explicit Checks(Verdict& verdict)
         : order(verdict), commits(verdict), backpressure(verdict), progress(verdict),

@@ -7,7 +7,7 @@ namespace janus::detail {
 
 void CommitCheck::mark(GrainActivation& grain, std::shared_ptr<Writes> const& writes)
 {
-    grain.effects()->hold_answer(*new AfterCommit([this, writes, needed = writes->begun] {
+    grain.effects()->hold_reply(*new AfterCommit([this, writes, needed = writes->begun] {
         if (writes->stored < needed) {
             verdict_.note(writes->grain + " has let something out before its state was stored");
         }

@@ -9,7 +9,7 @@
 #include <tuple>
 #include <unordered_map>
 
-#include "message/witness.hpp"
+#include "message/simulation_observer.hpp"
 #include "sim/checks/verdict.hpp"
 
 namespace janus::detail {

@@ -1,6 +1,6 @@
 #include "sim/checks/progress_check.hpp"
 
-#include "actor/extras.hpp"
+#include "actor/cold_state.hpp"
 #include "grain/grain_host.hpp"
 #include "message/inbox_level.hpp"
 #include "message/runtime.hpp"
@@ -84,7 +84,7 @@ void ProgressCheck::look(std::span<Runtime* const> nodes, std::map<StoreKey, Sto
     std::set<StoreKey> backing_off;
     for (Runtime* const node : nodes) {
         node->for_each_cell([&](Cell& cell) {
-            if (cell.extras == nullptr || cell.extras->grain == nullptr) {
+            if (cell.cold_state == nullptr || cell.cold_state->grain == nullptr) {
                 return;
             }
             GrainActivation const& grain = activation_of(cell);

@@ -14,7 +14,7 @@ struct Question {
 
     bool is_open() const
     {
-        return host->answer_slot() == nullptr || !host->answer_slot()->is_answered();
+        return host->reply_slot() == nullptr || !host->reply_slot()->has_reply();
     }
 };
 

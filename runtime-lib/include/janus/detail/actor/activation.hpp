@@ -15,7 +15,7 @@ class Activation {
 public:
     // The turn's next step.
     enum class Step : std::uint8_t {
-        go_on,
+        proceed,
         wait,             // until it is woken
         wait_for_message, // or that
         failed,
@@ -29,11 +29,12 @@ public:
         other
     };
 
-    // It is asleep. `go_on`: it has a reason to wake up, and now has a body; `wait`: it cannot yet.
-    virtual Step wake_up() = 0;
+    // It is asleep. `proceed`: it has a reason to wake up, and now has a body; `wait`: it cannot
+    // yet.
+    virtual Step try_activate() = 0;
     // Asleep, and nothing here is worth keeping: true if the cell was given back and this object is
     // gone. Neither may be touched then.
-    virtual bool let_go() = 0;
+    virtual bool try_release() = 0;
     // The same after `hibernate`, though it stays awake.
     virtual bool hibernate() = 0;
     // The actor is about to wait. Starts and awaits commits, and lets held effects out.

@@ -22,11 +22,11 @@ bool looks_cancelled(Cell const& cell) noexcept;
 // The running task was told to give up. Only on the cell's own turn.
 inline bool must_cancel(Cell const& cell) noexcept
 {
-    return cell.extras != nullptr && looks_cancelled(cell);
+    return cell.cold_state != nullptr && looks_cancelled(cell);
 }
 
 // True if what would be awaited may be tried at once, without ending the turn's step.
-inline bool may_go_on(Cell& cell) noexcept
+inline bool may_continue(Cell& cell) noexcept
 {
     return spend_message(cell) && cell.signals.load(std::memory_order_relaxed) == nullptr &&
            !must_cancel(cell);

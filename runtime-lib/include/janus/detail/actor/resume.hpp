@@ -37,7 +37,7 @@ template <class E> bool is_error_of(Error const& error)
 inline void drop_failed_message(Error const& error)
 {
     log::warn(String("resumed after the error ") + error.name());
-    if (AnswerSlot* const slot = share_acknowledgement(current_cell())) {
+    if (ReplySlot* const slot = share_acknowledgement(current_cell())) {
         Reply<void>::adopt(slot).fail(error);
     }
 }

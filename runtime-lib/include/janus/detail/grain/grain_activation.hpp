@@ -115,8 +115,8 @@ public:
     void resume(std::unique_ptr<Hibernation> kept);
 
     // -- for the turn, see Activation
-    Step wake_up() override;
-    bool let_go() override;
+    Step try_activate() override;
+    bool try_release() override;
     bool hibernate() override;
     Step before_wait(Wait wait) override;
     bool begin_interleaved() noexcept override;

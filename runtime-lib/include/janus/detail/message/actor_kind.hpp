@@ -22,8 +22,8 @@ struct ActorKind {
     // The stored name; empty before the actor is constructed.
     std::string_view name;
     MailboxLimits limits;
-    std::uint16_t rounds = rounds_of(default_reductions); // of loops, in one turn
-    bool has_own_rounds = false;                          // by `@reductions`
+    std::uint16_t iterations = iterations_of(default_reductions); // of loops, in one turn
+    bool has_own_iteration_limit = false;                         // by `@reductions`
     // The name of the message with the number in `Cell::handled`; null if it has none.
     std::string (*message_name)(std::uint8_t number) = nullptr;
     // `PeerMsg.Get`: messages that may be handled while another one waits (`@reentrant`).
@@ -51,12 +51,12 @@ concept HasReductions = requires
     actor_traits<T>::reductions;
 };
 
-template <class T> constexpr std::uint16_t rounds_of_actor()
+template <class T> constexpr std::uint16_t iterations_of_actor()
 {
     if constexpr (HasReductions<T>) {
-        return rounds_of(actor_traits<T>::reductions);
+        return iterations_of(actor_traits<T>::reductions);
     } else {
-        return rounds_of(default_reductions);
+        return iterations_of(default_reductions);
     }
 }
 
@@ -93,7 +93,7 @@ template <class T> constexpr std::span<std::string_view const> reentrant_message
 template <class T>
 inline constexpr ActorKind actor_kind{actor_traits<T>::name,
                                       MailboxLimits(mailbox_of<T>()),
-                                      rounds_of_actor<T>(),
+                                      iterations_of_actor<T>(),
                                       HasReductions<T>,
                                       &name_of_number<typename actor_traits<T>::message>,
                                       reentrant_messages<T>(),

@@ -46,7 +46,7 @@ void post_from_turn(Address to, Envelope* envelope) noexcept;
 // Refuses when the mailbox is full; the message is then dropped.
 Delivery post_if_capacity(Address to, Envelope* envelope) noexcept;
 // A request: its slot is answered at once when the message cannot be delivered.
-void post_request(Address to, Envelope* envelope, AnswerSlot& slot) noexcept;
+void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept;
 
 bool is_alive(Address address) noexcept;
 // The cell that the grain has now, a new one if it has none. Nobody for other actors, and for a

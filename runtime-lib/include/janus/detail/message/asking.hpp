@@ -9,7 +9,7 @@
 #include <type_traits>
 #include <utility>
 
-#include <janus/detail/message/answer_slot.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/message/suspend.hpp>
 #include <janus/detail/message/timer.hpp>
 #include <janus/detail/scheduler/current.hpp>
@@ -27,16 +27,16 @@ std::int64_t request_deadline(Cell const& cell, Duration timeout) noexcept;
 /// Tries to leave the timer of an ask unarmed, because most asks get their reply long before a
 /// distant deadline. Returns true if the worker will instead wake the waiting cell within a few
 /// milliseconds. Call it on the turn of that cell, just before the cell parks.
-bool defer_timer(AnswerSlot const& slot, std::int64_t deadline) noexcept;
+bool defer_timer(ReplySlot const& slot, std::int64_t deadline) noexcept;
 
 bool has_passed(Cell const& cell, std::int64_t deadline) noexcept;
 
-template <class T> AnswerOf<T>* open_slot(Cell& waiter, Duration timeout)
+template <class T> ReplySlotOf<T>* open_slot(Cell& waiter, Duration timeout)
 {
-    auto* slot = new AnswerOf<T>;
+    auto* slot = new ReplySlotOf<T>;
     wait_with(*slot, waiter);
     slot->deadline = request_deadline(waiter, timeout);
-    slot->is_patient = waiter.request == 0 && timeout >= default_ask_timeout;
+    slot->has_distant_deadline = waiter.request == 0 && timeout >= default_ask_timeout;
     return slot;
 }
 
@@ -46,7 +46,7 @@ namespace detail {
 
 // The waiting end of a request made by a thread that is no actor.
 template <class T> struct SlotOwner {
-    AnswerOf<T>* slot = new AnswerOf<T>;
+    ReplySlotOf<T>* slot = new ReplySlotOf<T>;
 
     SlotOwner() = default;
     SlotOwner(SlotOwner const&) = delete;
@@ -55,7 +55,7 @@ template <class T> struct SlotOwner {
 
     Result<T> take()
     {
-        if (slot->is_answered()) {
+        if (slot->has_reply()) {
             return std::move(*slot->result);
         }
         return AskError{AskError::Timeout{}};
@@ -68,7 +68,7 @@ template <class T> class [[nodiscard]] Asking : detail::Waiter {
 public:
     // Takes over the waiting end. The answer to a request is wanted only here, that of a `Reply`
     // also later.
-    Asking(detail::AnswerOf<T>* slot, std::int64_t deadline, bool is_request)
+    Asking(detail::ReplySlotOf<T>* slot, std::int64_t deadline, bool is_request)
         : Waiter{.ready = &Asking::is_ready,
                  .cancellable = true,
                  .asks = true,
@@ -83,7 +83,7 @@ public:
         detail::drop_owner(*slot_);
     }
 
-    bool await_ready() const noexcept { return slot_->is_answered(); }
+    bool await_ready() const noexcept { return slot_->has_reply(); }
     void await_suspend(std::coroutine_handle<> caller) noexcept
     {
         detail::suspend(*slot_->waiter, caller, *this);
@@ -91,7 +91,7 @@ public:
     Result<T> await_resume()
     {
         detail::disarm(timer_);
-        if (slot_->is_answered()) {
+        if (slot_->has_reply()) {
             if constexpr (std::is_copy_constructible_v<Result<T>>) {
                 if (!is_request_) {
                     return *slot_->result; // somebody may wait for it once more
@@ -111,7 +111,7 @@ private:
     static bool is_ready(Waiter const& waiter) noexcept
     {
         auto const& self = static_cast<Asking const&>(waiter);
-        if (self.slot_->is_answered() || self.timer_.fired.load(std::memory_order_acquire)) {
+        if (self.slot_->has_reply() || self.timer_.fired.load(std::memory_order_acquire)) {
             return true;
         }
         self.ensure_wake_up();
@@ -120,7 +120,7 @@ private:
 
     void give_up() noexcept
     {
-        if (is_request_ && !slot_->is_answered()) [[unlikely]] {
+        if (is_request_ && !slot_->has_reply()) [[unlikely]] {
             is_request_ = false;
             detail::abandon(*slot_);
         }
@@ -140,7 +140,7 @@ private:
 
     enum class TimerState : std::uint8_t { unset, deferred, armed };
 
-    detail::AnswerOf<T>* slot_;
+    detail::ReplySlotOf<T>* slot_;
     std::int64_t deadline_;
     bool is_request_;
     // These are mutable because `is_ready` sets the timer.
@@ -155,7 +155,7 @@ template <class T> Reply<T> Reply<T>::create()
     slot->waiter = &detail::current_cell();
     slot->waiter_generation = slot->waiter->generation.load(std::memory_order_relaxed);
     reply.bits_ =
-        reinterpret_cast<std::uintptr_t>(static_cast<detail::AnswerSlot*>(slot)) | waiting_end;
+        reinterpret_cast<std::uintptr_t>(static_cast<detail::ReplySlot*>(slot)) | waiting_end;
     return reply;
 }
 

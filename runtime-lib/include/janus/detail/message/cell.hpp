@@ -21,10 +21,10 @@ class Observer;
 class Runtime;
 class Strand;
 struct ActorKind;
-struct AnswerSlot;
+struct ReplySlot;
 struct Cell;
 struct Envelope;
-struct Extras;
+struct ColdState;
 struct Signal;
 struct Worker;
 
@@ -38,7 +38,7 @@ enum InboxTag : std::uintptr_t {
 };
 
 // An actor that is told to stop does not wait for long, neither for others nor for a time; see
-// `Patience`.
+// `StopGrace`.
 enum class WaitsFor : std::uint8_t { work, others, time };
 
 // The condition that a suspended coroutine waits for. It lives in the coroutine's frame; only the
@@ -97,7 +97,7 @@ struct alignas(64) CellFront {
     Runtime* runtime = nullptr;
     std::atomic<std::int64_t> restart_due{0}; // while down; 0 is none; below it, see `near_end`
     Body* body = nullptr;
-    Extras* extras = nullptr;
+    ColdState* cold_state = nullptr;
 };
 
 struct Cell : CellFront, Runnable {

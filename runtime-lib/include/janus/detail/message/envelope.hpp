@@ -23,7 +23,7 @@ class WireMessage;
 
 namespace janus::detail {
 
-struct AnswerSlot;
+struct ReplySlot;
 
 // One constant per payload type; its address is the type's identity.
 struct PayloadOperations {
@@ -57,9 +57,9 @@ struct Envelope {
     void* payload() { return reinterpret_cast<char*>(this) + operations->offset; }
 };
 
-inline AnswerSlot* request_slot(std::uintptr_t slot) noexcept
+inline ReplySlot* request_slot(std::uintptr_t slot) noexcept
 {
-    return reinterpret_cast<AnswerSlot*>(slot & ~std::uintptr_t{3});
+    return reinterpret_cast<ReplySlot*>(slot & ~std::uintptr_t{3});
 }
 
 inline constexpr std::uintptr_t interleaves = 2;

@@ -1,6 +1,6 @@
 #pragma once
 // Requests from threads that are not the system's own and must not block. The caller learns of the
-// reply through the slot's AnswerListener. Any thread may use these functions.
+// reply through the slot's ReplyListener. Any thread may use these functions.
 
 #include <cstdint>
 #include <type_traits>
@@ -19,11 +19,11 @@ template <HasReplyField Case> struct ReplyValue<Case> {
 
 /// Sets the deadline of the slot and delivers the envelope. If the envelope cannot be delivered,
 /// the slot is answered with the reason before the function returns.
-void post_external_request(AnswerSlot& slot, Address to, Envelope* envelope, Duration timeout);
+void post_external_request(ReplySlot& slot, Address to, Envelope* envelope, Duration timeout);
 
 /// Sends `message` as `ActorRef::ask` does, with `slot` as the place of its reply.
 template <class M, class Case>
-void send_external_request(AnswerSlot& slot, ActorRef<M> const& to, Case message, Duration timeout)
+void send_external_request(ReplySlot& slot, ActorRef<M> const& to, Case message, Duration timeout)
 {
     // The owners are the caller, the sending copies and, if there is a `Reply`, the handler.
     begin_sending(slot, HasReplyField<Case> ? 3 : 2);

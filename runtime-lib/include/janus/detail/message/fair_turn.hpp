@@ -16,19 +16,19 @@ namespace janus {
 namespace detail {
 
 // False if that was the last round of the turn.
-[[gnu::always_inline]] inline bool spend_round(Cell& cell) noexcept
+[[gnu::always_inline]] inline bool spend_iteration(Cell& cell) noexcept
 {
-    std::uint16_t const left = cell.rounds_left.load(std::memory_order_relaxed);
+    std::uint16_t const left = cell.iterations_left.load(std::memory_order_relaxed);
     if (left <= 1) [[unlikely]] {
-        cell.rounds_left.store(0, std::memory_order_relaxed);
+        cell.iterations_left.store(0, std::memory_order_relaxed);
         return false;
     }
-    cell.rounds_left.store(static_cast<std::uint16_t>(left - 1), std::memory_order_relaxed);
+    cell.iterations_left.store(static_cast<std::uint16_t>(left - 1), std::memory_order_relaxed);
     return true;
 }
 
 // More rounds than fit count as so many: by then a turn has lasted too long anyway.
-constexpr std::uint16_t rounds_of(std::uint32_t reductions) noexcept
+constexpr std::uint16_t iterations_of(std::uint32_t reductions) noexcept
 {
     return reductions > 0xffff ? 0xffff : static_cast<std::uint16_t>(reductions);
 }
@@ -40,12 +40,15 @@ public:
     FairTurn() : Waiter{&FairTurn::is_ready}, cell_(detail::current_cell())
     {
         yields = true;
-        detail::spend_round(cell_);
+        detail::spend_iteration(cell_);
     }
     FairTurn(FairTurn const&) = delete;
     FairTurn& operator=(FairTurn const&) = delete;
 
-    [[gnu::always_inline]] bool await_ready() const noexcept { return detail::spend_round(cell_); }
+    [[gnu::always_inline]] bool await_ready() const noexcept
+    {
+        return detail::spend_iteration(cell_);
+    }
     void await_suspend(std::coroutine_handle<> caller) noexcept
     {
         detail::suspend(cell_, caller, *this);
@@ -59,7 +62,7 @@ private:
     static bool is_ready(Waiter const& waiter) noexcept
     {
         auto const& self = static_cast<FairTurn const&>(waiter);
-        return self.cell_.rounds_left.load(std::memory_order_relaxed) > 0;
+        return self.cell_.iterations_left.load(std::memory_order_relaxed) > 0;
     }
 
     detail::Cell& cell_;

@@ -29,14 +29,14 @@ template <class View> class Strips {
 public:
     template <class Items>
     Strips(FairTurn const& turn, Items const& items)
-        : rounds_left_(turn.cell().rounds_left), items_(indexed(items))
+        : iterations_left_(turn.cell().iterations_left), items_(indexed(items))
     {}
 
     class Strip {
     public:
         explicit Strip(Strips& whole) : whole_(whole), items_(whole.items_), at_(whole.done_)
         {
-            Length const allowed = whole.rounds_left_.load(std::memory_order_relaxed);
+            Length const allowed = whole.iterations_left_.load(std::memory_order_relaxed);
             if (items_.length - at_ > allowed) {
                 items_.length = at_ + (allowed == 0 ? 1 : allowed);
             }
@@ -48,9 +48,10 @@ public:
             bool const was_left = at_ != items_.length;
             // The first round has awaited the turn.
             Length const spent = at_ - whole_.done_ - (was_left ? 0 : 1);
-            Length const left = whole_.rounds_left_.load(std::memory_order_relaxed);
-            whole_.rounds_left_.store(static_cast<std::uint16_t>(left > spent ? left - spent : 0),
-                                      std::memory_order_relaxed);
+            Length const left = whole_.iterations_left_.load(std::memory_order_relaxed);
+            whole_.iterations_left_.store(
+                static_cast<std::uint16_t>(left > spent ? left - spent : 0),
+                std::memory_order_relaxed);
             whole_.done_ = was_left ? whole_.items_.length : at_;
         }
 
@@ -76,7 +77,7 @@ public:
     Strip next() { return Strip(*this); }
 
 private:
-    std::atomic<std::uint16_t>& rounds_left_;
+    std::atomic<std::uint16_t>& iterations_left_;
     View items_;
     Length done_ = 0;
 };

@@ -16,7 +16,7 @@ struct Runnable {
     };
     std::atomic<std::uint32_t> number{0}; // the Pid's
     // The rest of this turn's share; a watcher takes it from one that lasts too long.
-    std::atomic<std::uint16_t> rounds_left{0};
+    std::atomic<std::uint16_t> iterations_left{0};
     std::atomic<std::uint8_t> messages_left{0};
 };
 

@@ -44,10 +44,10 @@ public:
     void leave() noexcept;
 
 private:
-    struct Meeting;
+    struct Rendezvous;
 
     std::atomic<bool> finished_{false};
-    std::unique_ptr<Meeting> meeting_;
+    std::unique_ptr<Rendezvous> rendezvous_;
 };
 
 template <class F> class BlockingCall final : public BlockingJob {

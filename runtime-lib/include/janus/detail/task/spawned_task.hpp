@@ -28,7 +28,7 @@ public:
 
     bool await_ready() const noexcept
     {
-        return record_->is_done() && detail::may_go_on(detail::current_cell());
+        return record_->is_done() && detail::may_continue(detail::current_cell());
     }
     void await_suspend(std::coroutine_handle<> caller)
     {

@@ -60,7 +60,7 @@ private:
     std::exception_ptr failure_;
     std::exception_ptr error_; // what the nursery fails with
     Address cell_;
-    AnswerSlot* link_ = nullptr; // of what the task asks to what its spawner handles
+    ReplySlot* link_ = nullptr; // of what the task asks to what its spawner handles
     bool shares_ = false;
     std::shared_ptr<TaskGroup> group_;
     // In the group's list, under its lock.

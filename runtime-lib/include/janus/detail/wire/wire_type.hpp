@@ -14,8 +14,8 @@
 #include <janus/actor_ref.hpp>
 #include <janus/detail/codec/codec_format.hpp>
 #include <janus/detail/codec/state_writer.hpp>
-#include <janus/detail/message/answer_slot.hpp>
 #include <janus/detail/message/protocols.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 #include <janus/reply.hpp>
 #include <janus/values.hpp>
 #include <janus/values/pid.hpp>
@@ -111,31 +111,31 @@ protected:
 
 struct ReplyWireType {
     WireType const* content;
-    AnswerSlot* (*create)();
+    ReplySlot* (*create)();
     // Begins an answer with a default value, whose place it gives.
-    void* (*begin)(AnswerSlot& slot);
+    void* (*begin)(ReplySlot& slot);
     // Of an answered slot: the value, or null and the error.
-    void const* (*look)(AnswerSlot const& slot, AskError const*& error);
+    void const* (*look)(ReplySlot const& slot, AskError const*& error);
     // Of a `Reply`: its slot or null; another reply in its place, which takes over a sending copy.
-    AnswerSlot* (*slot_of)(void const* reply);
-    void (*put)(void* reply, AnswerSlot* slot);
+    ReplySlot* (*slot_of)(void const* reply);
+    void (*put)(void* reply, ReplySlot* slot);
 };
 
-template <class T> AnswerSlot* create_reply_slot()
+template <class T> ReplySlot* create_reply_slot()
 {
-    return new AnswerOf<T>;
+    return new ReplySlotOf<T>;
 }
 
-template <class T> void* begin_reply_value(AnswerSlot& slot)
+template <class T> void* begin_reply_value(ReplySlot& slot)
 {
-    auto& result = static_cast<AnswerOf<T>&>(slot).result;
+    auto& result = static_cast<ReplySlotOf<T>&>(slot).result;
     result.emplace(typename Result<T>::value_type{});
     return &**result;
 }
 
-template <class T> void const* inspect_reply(AnswerSlot const& slot, AskError const*& error)
+template <class T> void const* inspect_reply(ReplySlot const& slot, AskError const*& error)
 {
-    auto const& result = *static_cast<AnswerOf<T> const&>(slot).result;
+    auto const& result = *static_cast<ReplySlotOf<T> const&>(slot).result;
     if (result.is_error()) {
         error = &result.error();
         return nullptr;
@@ -143,12 +143,12 @@ template <class T> void const* inspect_reply(AnswerSlot const& slot, AskError co
     return &*result;
 }
 
-template <class T> AnswerSlot* slot_of_reply(void const* reply)
+template <class T> ReplySlot* slot_of_reply(void const* reply)
 {
-    return static_cast<Reply<T> const*>(reply)->answer_slot();
+    return static_cast<Reply<T> const*>(reply)->reply_slot();
 }
 
-template <class T> void put_reply(void* reply, AnswerSlot* slot)
+template <class T> void put_reply(void* reply, ReplySlot* slot)
 {
     *static_cast<Reply<T>*>(reply) = Reply<T>::adopt(slot);
 }

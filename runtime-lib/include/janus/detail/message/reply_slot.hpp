@@ -1,5 +1,5 @@
 #pragma once
-// AnswerSlot: where the answer to one request is put. The waiting end, all sending copies and who
+// ReplySlot: where the answer to one request is put. The waiting end, all sending copies and who
 // handles the request hold it; each request has a slot of its own, so a late answer can never be
 // taken for another one. The first answer wins; when the last sending copy dies unanswered, the
 // slot answers by itself. A request made while another one is handled holds that one's slot: the
@@ -19,70 +19,70 @@ namespace janus::detail {
 
 // Told when an answer is there, in place of a waiting actor. On the answering thread. It must
 // outlive every slot that names it.
-class AnswerListener {
+class ReplyListener {
 public:
     virtual void answered() noexcept = 0;
 
 protected:
-    ~AnswerListener() = default;
+    ~ReplyListener() = default;
 };
 
-struct AnswerOperations {
-    void (*fail)(AnswerSlot& slot, AskError error);
-    void (*destroy)(AnswerSlot* slot) noexcept;
+struct ReplyOperations {
+    void (*fail)(ReplySlot& slot, AskError error);
+    void (*destroy)(ReplySlot* slot) noexcept;
     // False: nobody waits for an answer. The slot is a link in the chain of who asks whom, or lets
     // a message be taken back.
     bool is_request = true;
 };
 
-struct AnswerSlot : Pooled {
-    enum State : std::uint32_t { open, being_answered, held_back, answered };
+struct ReplySlot : Pooled {
+    enum State : std::uint32_t { open, being_completed, held_back, answered };
 
-    explicit AnswerSlot(AnswerOperations const& how) : operations(&how) {}
+    explicit ReplySlot(ReplyOperations const& how) : operations(&how) {}
 
-    AnswerOperations const* operations;
+    ReplyOperations const* operations;
     std::atomic<std::uint32_t> state{open};
     std::atomic<std::uint32_t> senders{0};
     // The waiting end; together, the sending copies; who handles it; requests made meanwhile.
     std::atomic<std::uint32_t> owners{1};
     std::uint32_t waiter_generation = 0;
     Cell* waiter = nullptr;
-    AnswerListener* listener = nullptr;
+    ReplyListener* listener = nullptr;
     std::int64_t deadline = 0;
-    AnswerSlot* parent = nullptr;        // the request during which this one was made
+    ReplySlot* parent = nullptr;         // the request during which this one was made
     std::atomic<Cell*> handler{nullptr}; // the actor that asks others because of it
     std::atomic<bool> abandoned{false};
     // Only a sending copy makes another one, so the last is alone. Not so for `Reply::create`.
     bool is_asked = false;
-    bool is_patient = false; // its deadline was distant when it was made
+    bool has_distant_deadline = false; // its deadline was distant when it was made
 
-    bool is_answered() const noexcept { return state.load(std::memory_order_acquire) == answered; }
+    bool has_reply() const noexcept { return state.load(std::memory_order_acquire) == answered; }
     // The waiting end has given up.
     bool is_abandoned() const noexcept { return abandoned.load(std::memory_order_seq_cst); }
 };
 
 // True for the first caller, who then stores the answer and publishes it.
-bool begin_answer(AnswerSlot& slot) noexcept;
-void publish_answer(AnswerSlot& slot) noexcept;
+bool begin_reply(ReplySlot& slot) noexcept;
+void publish_reply(ReplySlot& slot) noexcept;
 // Publishes at once, even when the turn's effects are held back.
-void publish_answer_now(AnswerSlot& slot) noexcept;
+void publish_reply_now(ReplySlot& slot) noexcept;
 // Nothing if the answer merely comes too late.
-void warn_of_second_answer(AnswerSlot const* slot) noexcept;
+void warn_of_second_reply(ReplySlot const* slot) noexcept;
 // Nobody waits for the answer any more: the request is not begun, and what its handler asks others
 // meanwhile is cancelled.
-void abandon(AnswerSlot& slot) noexcept;
+void abandon(ReplySlot& slot) noexcept;
 
-void drop_sender(AnswerSlot& slot) noexcept;
-void drop_owner(AnswerSlot& slot) noexcept;
+void drop_sender(ReplySlot& slot) noexcept;
+void drop_owner(ReplySlot& slot) noexcept;
 
 // The first sending copy of a slot that nobody else knows yet, and the shares of others.
-inline void begin_sending(AnswerSlot& slot, std::uint32_t owners) noexcept
+inline void begin_sending(ReplySlot& slot, std::uint32_t owners) noexcept
 {
     slot.senders.store(1, std::memory_order_relaxed);
     slot.owners.store(owners, std::memory_order_relaxed);
 }
 
-inline void add_sender(AnswerSlot& slot) noexcept
+inline void add_sender(ReplySlot& slot) noexcept
 {
     if (slot.senders.fetch_add(1, std::memory_order_relaxed) == 0) {
         slot.owners.fetch_add(1, std::memory_order_relaxed);
@@ -90,10 +90,10 @@ inline void add_sender(AnswerSlot& slot) noexcept
 }
 
 // A share of the request the cell handles.
-AnswerSlot* share_request(Cell const& cell) noexcept;
+ReplySlot* share_request(Cell const& cell) noexcept;
 
 // The cell waits for the answer, as a part of what it handles.
-inline void wait_with(AnswerSlot& slot, Cell& waiter) noexcept
+inline void wait_with(ReplySlot& slot, Cell& waiter) noexcept
 {
     slot.waiter = &waiter;
     slot.waiter_generation = waiter.generation.load(std::memory_order_relaxed);
@@ -102,24 +102,24 @@ inline void wait_with(AnswerSlot& slot, Cell& waiter) noexcept
     }
 }
 
-template <class T> struct TypedAnswer final : AnswerSlot {
+template <class T> struct TypedReplySlot final : ReplySlot {
     Option<Result<T>> result;
 
-    TypedAnswer() : AnswerSlot(own_operations) {}
+    TypedReplySlot() : ReplySlot(own_operations) {}
 
-    static void fail(AnswerSlot& slot, AskError error)
+    static void fail(ReplySlot& slot, AskError error)
     {
-        if (begin_answer(slot)) {
-            static_cast<TypedAnswer&>(slot).result.emplace(std::move(error));
-            publish_answer(slot);
+        if (begin_reply(slot)) {
+            static_cast<TypedReplySlot&>(slot).result.emplace(std::move(error));
+            publish_reply(slot);
         }
     }
-    static void destroy(AnswerSlot* slot) noexcept { delete static_cast<TypedAnswer*>(slot); }
+    static void destroy(ReplySlot* slot) noexcept { delete static_cast<TypedReplySlot*>(slot); }
 
-    static constexpr AnswerOperations own_operations{&fail, &destroy};
+    static constexpr ReplyOperations own_operations{&fail, &destroy};
 };
 
 /// `Reply<void>` and `Reply<Unit>` use the same slots.
-template <class T> using AnswerOf = TypedAnswer<UnitIfVoid<T>>;
+template <class T> using ReplySlotOf = TypedReplySlot<UnitIfVoid<T>>;
 
 } // namespace janus::detail

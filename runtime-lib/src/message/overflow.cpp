@@ -1,4 +1,4 @@
-#include "message/surplus.hpp"
+#include "message/overflow.hpp"
 
 #include <memory>
 #include <unordered_map>
@@ -20,7 +20,7 @@ namespace {
 constexpr std::uint32_t exact_messages = 128; // smaller mailboxes are never overfilled
 
 // The payload of a marker.
-struct Surplus {
+struct Overflow {
     Envelope* oldest = nullptr; // linked up to the newest
     Envelope* newest = nullptr;
     Level level = 0;
@@ -41,12 +41,12 @@ struct Surplus {
     }
 };
 
-constexpr PayloadOperations surplus_marker =
-    marker_operations("surplus", payload_offset<Surplus>, sizeof(Surplus));
+constexpr PayloadOperations overflow_marker =
+    marker_operations("surplus", payload_offset<Overflow>, sizeof(Overflow));
 
-Surplus& surplus_of(Envelope* marker) noexcept
+Overflow& overflow_of(Envelope* marker) noexcept
 {
-    return *static_cast<Surplus*>(marker->payload());
+    return *static_cast<Overflow*>(marker->payload());
 }
 
 // The newest marker of each mailbox that has one. What is in its surplus is guarded, too.
@@ -65,9 +65,9 @@ Markers& markers()
 // Null if the mailbox is closed.
 Envelope* put_marker_in(Cell& cell, std::uintptr_t word) noexcept
 {
-    auto* const marker = ::new (allocate_block(surplus_marker.offset + surplus_marker.size))
-        Envelope(surplus_marker);
-    Surplus& surplus = *::new (marker->payload()) Surplus;
+    auto* const marker = ::new (allocate_block(overflow_marker.offset + overflow_marker.size))
+        Envelope(overflow_marker);
+    Overflow& overflow = *::new (marker->payload()) Overflow;
     marker->generation = cell.generation.load(std::memory_order_relaxed) - 1;
     marker->ahead = nullptr;
     do {
@@ -75,8 +75,8 @@ Envelope* put_marker_in(Cell& cell, std::uintptr_t word) noexcept
             free_envelope(marker);
             return nullptr;
         }
-        surplus.below = inbox_level(word);
-    } while (!put_in(cell, marker, word, surplus.below));
+        overflow.below = inbox_level(word);
+    } while (!put_in(cell, marker, word, overflow.below));
     if ((word & receiving) != 0) {
         cell.runtime->ready(cell);
     }
@@ -96,7 +96,7 @@ bool may_overfill(MailboxLimits const& limits, Level level) noexcept
 Delivery keep_newest(Cell& cell, Envelope* envelope) noexcept
 {
     MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
-    Surplus dropped;
+    Overflow dropped;
     {
         Markers& all = markers();
         LockGuard const guard(all.lock);
@@ -109,12 +109,12 @@ Delivery keep_newest(Cell& cell, Envelope* envelope) noexcept
             return Delivery::dead;
         }
         all.newest[&cell] = marker;
-        Surplus& surplus = surplus_of(marker);
-        surplus.add(envelope);
-        while (limits.are_exceeded_by(surplus.level)) {
-            dropped.add(surplus.take_oldest());
+        Overflow& overflow = overflow_of(marker);
+        overflow.add(envelope);
+        while (limits.are_exceeded_by(overflow.level)) {
+            dropped.add(overflow.take_oldest());
         }
-        set_level(*marker, surplus.below + surplus.level);
+        set_level(*marker, overflow.below + overflow.level);
     }
     if (!cell.backpressure.exchange(true, std::memory_order_acq_rel)) {
         post_signal(address_of(cell), std::make_unique<Signal>(Signal::Kind::trim));
@@ -141,26 +141,26 @@ void trim(Cell& cell) noexcept
     }
 }
 
-bool is_surplus(Envelope const& envelope) noexcept
+bool is_overflow_marker(Envelope const& envelope) noexcept
 {
-    return envelope.operations == &surplus_marker;
+    return envelope.operations == &overflow_marker;
 }
 
-Envelope* open_surplus(Cell& cell, Envelope* marker) noexcept
+Envelope* open_overflow(Cell& cell, Envelope* marker) noexcept
 {
-    Surplus surplus;
+    Overflow overflow;
     {
         Markers& all = markers();
         LockGuard const guard(all.lock);
-        surplus = surplus_of(marker);
+        overflow = overflow_of(marker);
         auto const known = all.newest.find(&cell);
         if (known != all.newest.end() && known->second == marker) {
             all.newest.erase(known);
         }
     }
     Envelope* newest_first = marker->next;
-    while (surplus.oldest != nullptr) {
-        Envelope* const next = surplus.take_oldest();
+    while (overflow.oldest != nullptr) {
+        Envelope* const next = overflow.take_oldest();
         next->next = std::exchange(newest_first, next);
     }
     free_envelope(marker);

@@ -19,9 +19,9 @@ Delivery keep_newest(Cell& cell, Envelope* envelope) noexcept;
 void trim(Cell& cell) noexcept;
 
 // A marker belongs to no generation, so whoever checks that of an envelope comes across it.
-bool is_surplus(Envelope const& envelope) noexcept;
+bool is_overflow_marker(Envelope const& envelope) noexcept;
 // Frees the marker. Returns the newest of its messages, which are linked in its place. Only for who
 // has taken it out of the inbox.
-Envelope* open_surplus(Cell& cell, Envelope* marker) noexcept;
+Envelope* open_overflow(Cell& cell, Envelope* marker) noexcept;
 
 } // namespace janus::detail

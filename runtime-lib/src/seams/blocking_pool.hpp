@@ -7,13 +7,13 @@
 
 namespace janus::detail {
 
-// Runs `work` on one of them, soon: at most `side_threads_max` functions run at a time, the others
-// queue. `work` must not throw.
-void run_on_side_thread(std::function<void()> work);
+// Runs `work` on one of them, soon: at most `max_blocking_threads` functions run at a time, the
+// others queue. `work` must not throw.
+void run_on_blocking_pool(std::function<void()> work);
 
 // For work that may last as long as the process: it takes no side thread away from others.
 void run_on_own_thread(std::function<void()> work);
 
-inline constexpr int side_threads_max = 32;
+inline constexpr int max_blocking_threads = 32;
 
 } // namespace janus::detail

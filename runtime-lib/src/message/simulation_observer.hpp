@@ -31,7 +31,7 @@ struct Crossing {
     std::int64_t delay; // see MessageHead
 };
 
-class Witness {
+class SimulationObserver {
 public:
     // -- messages
     virtual void departs(Crossing const& message) = 0;
@@ -53,7 +53,7 @@ public:
     virtual void supervisor_event(Cell& cell, TraceEvent const& event) = 0;
 
 protected:
-    ~Witness() = default;
+    ~SimulationObserver() = default;
 };
 
 } // namespace janus::detail

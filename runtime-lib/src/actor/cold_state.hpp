@@ -20,8 +20,8 @@
 
 #include "actor/crash_report.hpp"
 #include "actor/own_timers.hpp"
-#include "actor/patience.hpp"
 #include "actor/scope.hpp"
+#include "actor/stop_grace.hpp"
 #include "message/signal.hpp"
 #include "scheduler/strand.hpp"
 
@@ -32,7 +32,7 @@ class Activation;
 // Called when a monitored actor ends; empty means the hook on_down.
 using DownHandler = std::function<Behaviour(Pid, ExitReason const&)>;
 
-struct Extras : Pooled {
+struct ColdState : Pooled {
     // The behaviour while something else runs in its place: a hook between messages, or a message
     // in the middle of one that waits.
     struct Interrupted {
@@ -52,13 +52,13 @@ struct Extras : Pooled {
     // Tasks: the nurseries open here, and what this cell is a task of.
     Scope* scopes = nullptr;
     std::shared_ptr<Cancellable> task;
-    int shields = 0;                      // cleaning up: cancellation is not noticed
-    std::uint16_t rounds = 0;             // of a turn, in place of the kind's; 0: the kind's
-    bool ends_with_program = false;       // main: a signal to the program cancels it
-    std::unique_ptr<Patience> patience;   // null: unlimited
-    std::vector<Interrupted> interrupted; // the innermost last
+    int shields = 0;                       // cleaning up: cancellation is not noticed
+    std::uint16_t iterations = 0;          // of a turn, in place of the kind's; 0: the kind's
+    bool ends_with_program = false;        // main: a signal to the program cancels it
+    std::unique_ptr<StopGrace> stop_grace; // null: unlimited
+    std::vector<Interrupted> interrupted;  // the innermost last
     // Requests of its own chain that came before it waited for their outcome.
-    std::vector<Envelope*> called_back;
+    std::vector<Envelope*> pending_callbacks;
     Timer stop_limit; // for handling what is queued, then for on_stop
 
     Address supervisor;
@@ -84,8 +84,8 @@ struct Extras : Pooled {
         DownHandler handler;
     };
     std::list<Notice> postponed;
-    std::map<std::uint64_t, Notice> behind_markers; // not due yet; by the end marker's number
-    Notice noticing;                                // being told
+    std::map<std::uint64_t, Notice> awaiting_marker; // not due yet; by the end marker's number
+    Notice noticing;                                 // being told
     Address full_target; // overfilled by the last message; wait for room before the next
 
     std::uint64_t incarnation = 0; // counts those that have ended
@@ -100,37 +100,37 @@ struct Extras : Pooled {
     std::shared_ptr<Scope> loose_tasks; // spawned outside of any nursery
     Address acts_for;                   // a task speaks for the actor it was spawned by
 
-    Extras() = default;
-    Extras(Extras const&) = delete;
-    Extras& operator=(Extras const&) = delete;
+    ColdState() = default;
+    ColdState(ColdState const&) = delete;
+    ColdState& operator=(ColdState const&) = delete;
 };
 
 // Grains and supervised actors: after a crash the next incarnation takes what waits in the mailbox.
 inline bool comes_back(Cell const& cell) noexcept
 {
-    return cell.extras != nullptr &&
-           (cell.extras->grain != nullptr || cell.extras->supervisor.cell != nullptr);
+    return cell.cold_state != nullptr &&
+           (cell.cold_state->grain != nullptr || cell.cold_state->supervisor.cell != nullptr);
 }
 
-inline bool has_notices(Extras const& extras) noexcept
+inline bool has_notices(ColdState const& cold_state) noexcept
 {
-    return !extras.postponed.empty() || !extras.behind_markers.empty();
+    return !cold_state.postponed.empty() || !cold_state.awaiting_marker.empty();
 }
 
-inline bool is_interleaved(Extras const& extras) noexcept
+inline bool is_interleaved(ColdState const& cold_state) noexcept
 {
-    return !extras.interrupted.empty() && extras.interrupted.back().by_message;
+    return !cold_state.interrupted.empty() && cold_state.interrupted.back().by_message;
 }
 
 // The frames of this cell are about to be destroyed: its tasks end first.
-void end_tasks(Extras& extras) noexcept;
+void end_tasks(ColdState& cold_state) noexcept;
 
-inline Extras& extras_of(Cell& cell)
+inline ColdState& cold_state_of(Cell& cell)
 {
-    if (cell.extras == nullptr) {
-        cell.extras = new Extras;
+    if (cell.cold_state == nullptr) {
+        cell.cold_state = new ColdState;
     }
-    return *cell.extras;
+    return *cell.cold_state;
 }
 
 } // namespace janus::detail

@@ -1,4 +1,4 @@
-#include <janus/detail/message/answer_slot.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 
 #include <algorithm>
 #include <exception>
@@ -19,41 +19,41 @@
 
 namespace janus::detail {
 
-bool begin_answer(AnswerSlot& slot) noexcept
+bool begin_reply(ReplySlot& slot) noexcept
 {
-    std::uint32_t expected = AnswerSlot::open;
-    return slot.state.compare_exchange_strong(expected, AnswerSlot::being_answered,
+    std::uint32_t expected = ReplySlot::open;
+    return slot.state.compare_exchange_strong(expected, ReplySlot::being_completed,
                                               std::memory_order_acq_rel, std::memory_order_relaxed);
 }
 
-void publish_answer(AnswerSlot& slot) noexcept
+void publish_reply(ReplySlot& slot) noexcept
 {
     EffectBuffer* const effects = this_thread().effects;
     // Nobody else sees the answer of an actor to itself.
     if (effects != nullptr && slot.waiter != this_thread().cell) [[unlikely]] {
-        effects->hold_answer(slot);
+        effects->hold_reply(slot);
         return;
     }
-    publish_answer_now(slot);
+    publish_reply_now(slot);
 }
 
-void publish_answer_now(AnswerSlot& slot) noexcept
+void publish_reply_now(ReplySlot& slot) noexcept
 {
     // Once the state is stored the waiting end may free the slot; read first what is needed after.
     Cell* const waiter = slot.waiter;
-    AnswerListener* const listener = slot.listener;
+    ReplyListener* const listener = slot.listener;
     if (listener != nullptr) [[unlikely]] {
-        slot.state.store(AnswerSlot::answered, std::memory_order_release);
+        slot.state.store(ReplySlot::answered, std::memory_order_release);
         listener->answered();
         return;
     }
-    slot.state.store(AnswerSlot::answered, std::memory_order_release);
+    slot.state.store(ReplySlot::answered, std::memory_order_release);
     if (waiter != nullptr) {
         wake(*waiter);
     }
 }
 
-void warn_of_second_answer(AnswerSlot const* slot) noexcept
+void warn_of_second_reply(ReplySlot const* slot) noexcept
 {
     Cell const* const cell = this_thread().cell;
     if (cell != nullptr && (slot == nullptr || !slot->is_abandoned())) {
@@ -70,13 +70,13 @@ bool ends_as_told(Cell const* cell) noexcept
 
 } // namespace
 
-void drop_sender(AnswerSlot& slot) noexcept
+void drop_sender(ReplySlot& slot) noexcept
 {
     bool const is_alone = slot.is_asked && slot.senders.load(std::memory_order_acquire) == 1;
     if (!is_alone && slot.senders.fetch_sub(1, std::memory_order_acq_rel) != 1) {
         return;
     }
-    if (slot.state.load(std::memory_order_relaxed) == AnswerSlot::open) {
+    if (slot.state.load(std::memory_order_relaxed) == ReplySlot::open) {
         AskError reason{AskError::NoReply{}};
         if (AskError const* const given = this_thread().drop_reason) {
             reason = *given;
@@ -89,20 +89,20 @@ void drop_sender(AnswerSlot& slot) noexcept
     drop_owner(slot);
 }
 
-void drop_owner(AnswerSlot& slot) noexcept
+void drop_owner(ReplySlot& slot) noexcept
 {
-    for (AnswerSlot* dropped = &slot; dropped != nullptr;) {
+    for (ReplySlot* dropped = &slot; dropped != nullptr;) {
         if (dropped->owners.load(std::memory_order_acquire) != 1 &&
             dropped->owners.fetch_sub(1, std::memory_order_acq_rel) != 1) {
             return;
         }
-        AnswerSlot* const parent = dropped->parent;
+        ReplySlot* const parent = dropped->parent;
         dropped->operations->destroy(dropped);
         dropped = parent;
     }
 }
 
-void abandon(AnswerSlot& slot) noexcept
+void abandon(ReplySlot& slot) noexcept
 {
     slot.abandoned.store(true, std::memory_order_seq_cst);
     if (Cell* const handler = slot.handler.load(std::memory_order_seq_cst)) {
@@ -111,9 +111,9 @@ void abandon(AnswerSlot& slot) noexcept
     }
 }
 
-AnswerSlot* share_request(Cell const& cell) noexcept
+ReplySlot* share_request(Cell const& cell) noexcept
 {
-    AnswerSlot* const slot = request_slot(cell.request);
+    ReplySlot* const slot = request_slot(cell.request);
     slot->owners.fetch_add(1, std::memory_order_relaxed);
     return slot;
 }
@@ -133,18 +133,19 @@ std::int64_t request_deadline(Cell const& cell, Duration timeout) noexcept
     return std::min(own, request_slot(cell.request)->deadline);
 }
 
-bool defer_timer(AnswerSlot const& slot, std::int64_t deadline) noexcept
+bool defer_timer(ReplySlot const& slot, std::int64_t deadline) noexcept
 {
     Cell& cell = *slot.waiter;
     Worker* const worker = this_thread().worker;
-    if (worker == nullptr || (!slot.is_patient && deadline - cell.runtime->coarse_milliseconds() <
-                                                      long_wait.millis() / 2)) {
+    if (worker == nullptr ||
+        (!slot.has_distant_deadline &&
+         deadline - cell.runtime->coarse_milliseconds() < long_wait.millis() / 2)) {
         return false;
     }
-    return worker->put_off_timer(cell);
+    return worker->defer_wake_up(cell);
 }
 
-void post_external_request(AnswerSlot& slot, Address to, Envelope* envelope, Duration timeout)
+void post_external_request(ReplySlot& slot, Address to, Envelope* envelope, Duration timeout)
 {
     if (to.cell == nullptr) {
         drop_undelivered(to, envelope, Delivery::dead);
@@ -154,7 +155,7 @@ void post_external_request(AnswerSlot& slot, Address to, Envelope* envelope, Dur
     post_request(to, envelope, slot);
 }
 
-void wait_for_answer(AnswerSlot& slot, Address to, Envelope* envelope, Duration timeout)
+void wait_for_reply(ReplySlot& slot, Address to, Envelope* envelope, Duration timeout)
 {
     if (this_thread().worker != nullptr) {
         panic("", "ask_blocking would block a worker; use ask there");
@@ -166,12 +167,12 @@ void wait_for_answer(AnswerSlot& slot, Address to, Envelope* envelope, Duration 
     Runtime& runtime = *to.cell->runtime;
     slot.listener = &runtime;
     post_external_request(slot, to, envelope, timeout);
-    runtime.block_until([&] { return slot.is_answered(); }, slot.deadline);
+    runtime.block_until([&] { return slot.has_reply(); }, slot.deadline);
     // Somebody may be answering right now; that answer is then complete in a moment.
-    if (!slot.is_answered()) {
+    if (!slot.has_reply()) {
         abandon(slot);
         slot.operations->fail(slot, AskError{AskError::Timeout{}});
-        runtime.block_until([&] { return slot.is_answered(); }, TimerWheel::never);
+        runtime.block_until([&] { return slot.has_reply(); }, TimerWheel::never);
     }
 }
 

@@ -1,4 +1,4 @@
-#include "seams/side_threads.hpp"
+#include "seams/blocking_pool.hpp"
 
 #include <condition_variable>
 #include <deque>
@@ -10,13 +10,13 @@ namespace janus::detail {
 
 namespace {
 
-class SideThreads {
+class BlockingPool {
 public:
     void run(std::function<void()> work)
     {
         std::lock_guard const guard(mutex_);
         queue_.push_back(std::move(work));
-        if (idle_ < static_cast<int>(queue_.size()) && threads_ < side_threads_max) {
+        if (idle_ < static_cast<int>(queue_.size()) && threads_ < max_blocking_threads) {
             ++threads_;
             std::thread([this] { loop(); }).detach();
         }
@@ -54,10 +54,10 @@ void run_on_own_thread(std::function<void()> work)
     std::thread(std::move(work)).detach();
 }
 
-void run_on_side_thread(std::function<void()> work)
+void run_on_blocking_pool(std::function<void()> work)
 {
     // Never destroyed: a thread may wait for standard input while the process ends.
-    static SideThreads* const threads = new SideThreads;
+    static BlockingPool* const threads = new BlockingPool;
     threads->run(std::move(work));
 }
 

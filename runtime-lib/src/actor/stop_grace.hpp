@@ -1,9 +1,10 @@
 #pragma once
 // Patience: what an actor that is told to stop still waits for. It finishes the message it is
 // handling, but others may take as long as they please to answer: a wait for them is cancelled once
-// it has lasted for `Patience::with_others`. A sleep may take all the time the actor has. Whoever
-// stops many actors one after the other announces that to all, and how long they wait counts from
-// then on: they lose their patience together. Only on the cell's own turn, unless said otherwise.
+// it has lasted for `StopGrace::max_wait_for_others_ms`. A sleep may take all the time the actor
+// has. Whoever stops many actors one after the other announces that to all, and how long they wait
+// counts from then on: they lose their patience together. Only on the cell's own turn, unless said
+// otherwise.
 
 #include <cstdint>
 #include <exception>
@@ -15,10 +16,10 @@
 
 namespace janus::detail {
 
-struct Extras;
+struct ColdState;
 
-struct Patience : Pooled {
-    static constexpr std::int64_t with_others = 500; // milliseconds
+struct StopGrace : Pooled {
+    static constexpr std::int64_t max_wait_for_others_ms = 500; // milliseconds
     static constexpr std::int64_t none = -1;
 
     std::int64_t limit = none; // the instant when the actor, told to stop, is ended anyhow
@@ -27,18 +28,18 @@ struct Patience : Pooled {
     Timer timer;
 };
 
-// The actor and its tasks are told to stop, and ended at `limit`. `Patience::none`: that is
+// The actor and its tasks are told to stop, and ended at `limit`. `StopGrace::none`: that is
 // announced to them.
-void lose_patience(Cell& cell, std::int64_t limit);
+void begin_stop_grace(Cell& cell, std::int64_t limit);
 // The same for any actor, on any thread.
-void post_hurry(Address to, std::int64_t limit);
+void post_stop_notice(Address to, std::int64_t limit);
 // A stop will come, once others have ended. An actor that waits for a message need not know.
 void announce_stop(Address to);
 // Told to stop. Null is allowed.
-bool has_lost_patience(Cell const* cell) noexcept;
+bool has_stop_deadline(Cell const* cell) noexcept;
 // The cell waits, and has a Patience; true if the wait is to be cancelled.
-bool gives_up_waiting(Cell& cell, Extras& extras) noexcept;
+bool poll_stop_grace(Cell& cell, ColdState& cold_state) noexcept;
 // A message ended with this because what it waited for was cancelled so: that is no crash.
-bool has_given_up(Cell const& cell, std::exception_ptr const& failure) noexcept;
+bool was_cancelled_by_stop(Cell const& cell, std::exception_ptr const& failure) noexcept;
 
 } // namespace janus::detail
