@@ -49,11 +49,6 @@ private:
 
 } // namespace
 
-void run_on_own_thread(std::function<void()> work)
-{
-    std::thread(std::move(work)).detach();
-}
-
 void run_on_blocking_pool(std::function<void()> work)
 {
     // Never destroyed: a thread may wait for standard input while the process ends.

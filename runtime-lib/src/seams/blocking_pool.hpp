@@ -11,9 +11,6 @@ namespace janus::detail {
 // others queue. `work` must not throw.
 void run_on_blocking_pool(std::function<void()> work);
 
-// For work that may last as long as the process: it takes no side thread away from others.
-void run_on_own_thread(std::function<void()> work);
-
 inline constexpr int max_blocking_threads = 32;
 
 } // namespace janus::detail

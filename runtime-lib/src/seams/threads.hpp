@@ -76,7 +76,6 @@ public:
             wake_up();
         }
     }
-    bool is_asleep() const noexcept { return asleep_.load(std::memory_order_seq_cst); }
     void stop();
 
 private:
