@@ -11,7 +11,7 @@ JANUS_MAX_MESSAGES = 1000  # messages of a mailbox that are looked at
 
 # What an actor waits for, by the class whose `is_ready` is asked.
 JANUS_WAITS = {
-    "Asking": "an answer",
+    "Asking": "a reply",
     "Sleeping": "the end of a sleep",
     "ReceiveFor": "a message, for a time",
     "OneOperation": "a channel",
@@ -25,7 +25,7 @@ JANUS_WAITS = {
     "Saving": "the store",
     "Idling": "cluster.idle()",
     "Running": "the end of cluster.run()",
-    "Sending": "room in a mailbox",
+    "Sending": "capacity in a mailbox",
     "Yielding": "its next turn",
     "FairTurn": "its next turn",
 }
@@ -168,8 +168,8 @@ class JanusActors:
         ready = re.search(r"(\w+)(<.*>)?::is_ready", janus_symbol(waiter["ready"]), re.DOTALL)
         what = JANUS_WAITS.get(ready[1] if ready else "", "something else")
         asked = self.asked.get(int(cell))
-        if what == "an answer" and asked is not None:
-            what += " of " + " ".join(janus_actor(asked))
+        if what == "a reply" and asked is not None:
+            what += " from " + " ".join(janus_actor(asked))
         return what
 
 

@@ -44,7 +44,7 @@ def janus_parts(values, hint="array", empty="[]"):
 
 def janus_not_made():
     """A local variable before its line, most of the time."""
-    return JanusValue("<not made yet>")
+    return JanusValue("<not initialised>")
 
 
 # -- what the standard library holds for us

@@ -140,7 +140,7 @@ expect_lines 'stock = Stock <2>' 'shop = Shop <3>' \
     'last = {name = "cup", price = 3}, none_yet = null, news = Channel = {12, 3}' \
     'return names.len()' 'Value returned is $2 = 2' \
     'println(customer, " wants ", count)' 'println(items[count].name)' '= 2' \
-    'an answer of Shop <3>' 'a message' 'ShopMsg.Order' \
+    'a reply from Shop <3>' 'a message' 'ShopMsg.Order' \
     'exception thrown' "at $work/shop.jan:$crash" 'Saved corefile'
 
 # The same crash from the core file, by somebody who trusts the folder of the programs.
@@ -153,7 +153,7 @@ program=$(ls -t cache/entry/program-*/program)
 } >commands
 gdb -nx -batch -iex "add-auto-load-safe-path $work" -x commands "$program" core >output 2>error
 called="gdb with the core file"
-expect_lines "at $work/shop.jan:$crash" 'an answer of Shop <3>' 'a message' 'ShopMsg.Order' 'Stock'
+expect_lines "at $work/shop.jan:$crash" 'a reply from Shop <3>' 'a message' 'ShopMsg.Order' 'Stock'
 [ "$(grep -c ShopMsg.Order output)" = 1 ] || fail "info actors Stock lists the shop"
 
 finish

@@ -46,11 +46,13 @@ void Home::check(std::source_location where) const
     // An actor that is being constructed has not entered its own yet.
     ColdState const* const cold_state = now.cell->cold_state;
     if (now.strand != home && (cold_state == nullptr || cold_state->strand.get() != home)) {
-        panic("", "somebody else called this function, which shares variables with who made it",
+        panic("",
+              "this function shares variables with its creator, so no other actor or task can call "
+              "it",
               where);
     }
     if (incarnation_ && incarnation_ != incarnation_token(*now.cell)) {
-        panic("", "this function uses the state of an actor that has ended, or is not the caller",
+        panic("", "this function uses the state of an actor that has ended or is not the caller",
               where);
     }
 }

@@ -3,6 +3,8 @@
 #include <memory>
 #include <string>
 
+#include <fmt/format.h>
+
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/message/actor_traits.hpp>
 
@@ -25,7 +27,7 @@ std::string name_of(Cell const& cell)
         name += shown_name(cell.body->name());
         name += ' ';
     }
-    return name + '<' + std::to_string(cell.number.load(std::memory_order_relaxed)) + '>';
+    return fmt::format("{}<{}>", name, cell.number.load(std::memory_order_relaxed));
 }
 
 std::string handled_message(Cell const& cell)
@@ -62,13 +64,14 @@ void report_crash(Cell& cell, FailureText const& failure)
     }
     Log& log = cell.runtime->log();
     if (failure.refused) {
-        std::string const refusal = "not activated: " + name_of(cell) + ": " + failure.text;
+        std::string const refusal =
+            fmt::format("not activated: {}: {}", name_of(cell), failure.text);
         log.write(LogLevel::info, refusal);
         trace_actor(cell, TraceEvent::Kind::crashed, nullptr, refusal);
         return;
     }
     std::string const message = handled_message(cell);
-    std::string line = "crash: " + name_of(cell) + ": " + failure.text;
+    std::string line = fmt::format("crash: {}: {}", name_of(cell), failure.text);
     if (!message.empty()) {
         line += ", handling " + message;
     }
@@ -81,9 +84,9 @@ void report_crash(Cell& cell, FailureText const& failure)
     trace_actor(cell, TraceEvent::Kind::crashed, nullptr, line);
     std::size_t const crashes = message.empty() ? 1 : count_crash(cell);
     if (crashes >= poison_threshold) {
-        log.write(failure.level, "poison: " + message + " has crashed " + name_of(cell) + ' ' +
-                                     std::to_string(crashes) + " times within " +
-                                     std::to_string(cell.cold_state->crash_window) + " ms");
+        log.write(failure.level,
+                  fmt::format("poison: {} has crashed {} {} times within {} ms", message,
+                              name_of(cell), crashes, cell.cold_state->crash_window));
     }
 }
 

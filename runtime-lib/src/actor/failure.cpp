@@ -2,6 +2,8 @@
 
 #include <new>
 
+#include <fmt/format.h>
+
 #include <janus/values/panic.hpp>
 
 #include "actor/pledge.hpp"
@@ -19,7 +21,7 @@ FailureText describe_panic(Panic const& panic)
     if (!panic.code().empty()) {
         text += ' ' + panic.code();
     }
-    text += ": " + panic.text() + at_place(panic.where());
+    text += fmt::format(": {}{}", panic.text(), at_place(panic.where()));
     return FailureText{
         ExitReason{ExitReason::panic{String(panic.code().empty() ? panic.text() : panic.code())}},
         Error(String("panic"), String(panic.text())),
@@ -35,7 +37,7 @@ std::string refusal_text(Error const& refusal)
     auto const* const elsewhere =
         error == nullptr ? nullptr : get_if<AskError::ActiveElsewhere>(&error->value);
     if (elsewhere != nullptr) {
-        return "it is active in process " + std::to_string(elsewhere->process);
+        return fmt::format("it is active in process {}", elsewhere->process);
     }
     return error_with_details(refusal);
 }

@@ -1,13 +1,12 @@
 #include <janus/values/pid.hpp>
 
-#include <string>
+#include <fmt/format.h>
 
 namespace janus {
 
 String Pid::to_text() const
 {
-    std::string const home = node == 0 ? std::string() : std::to_string(node) + '/';
-    return String('<' + home + std::to_string(number) + '>');
+    return String(node == 0 ? fmt::format("<{}>", number) : fmt::format("<{}/{}>", node, number));
 }
 
 } // namespace janus

@@ -4,6 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/actor_kind.hpp>
 
 #include "actor/cold_state.hpp"
@@ -29,7 +31,7 @@ void require(Pledge::Ability ability)
         cell = cell->cold_state->acts_for.cell;
     }
     if (cell->kind.load(std::memory_order_relaxed)->pledge.forbids(ability)) [[unlikely]] {
-        throw PledgeBroken("pledge", "the actor pledged no_" + std::string(names[ability]),
+        throw PledgeBroken("pledge", fmt::format("the actor pledged no_{}", names[ability]),
                            std::source_location());
     }
 }

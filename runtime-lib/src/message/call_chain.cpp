@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/envelope.hpp>
 
@@ -23,8 +25,8 @@ bool was_made_by(ReplySlot const& request, Address actor) noexcept
 std::string actor_text(Cell const& cell)
 {
     std::string_view const name = shown_name(cell.kind.load(std::memory_order_relaxed)->name);
-    return std::string(name.empty() ? "actor" : name) + " <" +
-           std::to_string(cell.number.load(std::memory_order_relaxed)) + '>';
+    return fmt::format("{} <{}>", name.empty() ? "actor" : name,
+                       cell.number.load(std::memory_order_relaxed));
 }
 
 } // namespace

@@ -3,6 +3,8 @@
 #include <string>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/actor_traits.hpp>
 #include <janus/detail/message/body.hpp>
 #include <janus/detail/message/envelope.hpp>
@@ -52,9 +54,9 @@ void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept
     if (is_missed && to.cell != nullptr) {
         PayloadOperations const& payload = *envelope->operations;
         to.cell->runtime->warn(
-            "dead letter: " +
-            message_text(payload.type_name, payload.case_name(envelope->payload())) +
-            (full ? " to an actor whose mailbox is full" : " to an actor that is gone"));
+            fmt::format("dead letter: {} to an actor {}",
+                        message_text(payload.type_name, payload.case_name(envelope->payload())),
+                        full ? "whose mailbox is full" : "that is gone"));
     }
     drop_silently(envelope,
                   full ? AskError{AskError::MailboxFull{}} : AskError{AskError::ActorDead{}});
@@ -63,10 +65,8 @@ void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept
 void dead_letter_unmatched(std::string_view type_name, std::string_view case_name)
 {
     Cell& cell = current_cell();
-    std::string line = "dead letter: ";
-    line += shown_name(cell.body->name());
-    line += " got " + message_text(type_name, case_name);
-    cell.runtime->warn(line);
+    cell.runtime->warn(fmt::format("dead letter: {} got {}", shown_name(cell.body->name()),
+                                   message_text(type_name, case_name)));
     if (is_acknowledged(cell.request)) {
         ReplySlot& slot = *request_slot(cell.request);
         slot.operations->fail(slot, AskError{AskError::Unhandled{}});

@@ -57,7 +57,7 @@ void warn_of_second_reply(ReplySlot const* slot) noexcept
 {
     Cell const* const cell = this_thread().cell;
     if (cell != nullptr && (slot == nullptr || !slot->is_abandoned())) {
-        cell->runtime->warn("a second answer to one request is ignored");
+        cell->runtime->warn("a second reply to the same request was ignored");
     }
 }
 
@@ -158,7 +158,7 @@ void post_external_request(ReplySlot& slot, Address to, Envelope* envelope, Dura
 void wait_for_reply(ReplySlot& slot, Address to, Envelope* envelope, Duration timeout)
 {
     if (this_thread().worker != nullptr) {
-        panic("", "ask_blocking would block a worker; use ask there");
+        panic("", "ask_blocking would block a worker thread; use ask inside an actor or task");
     }
     if (to.cell == nullptr) {
         drop_undelivered(to, envelope, Delivery::dead);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/seams/file_system.hpp>
 
@@ -86,7 +88,7 @@ std::string Runtime::describe_turn(Runnable const& runnable) const
     auto const& cell = static_cast<Cell const&>(runnable);
     ActorKind const& kind = *cell.kind.load(std::memory_order_relaxed);
     std::string text(kind.name.empty() ? std::string_view("a task") : shown_name(kind.name));
-    text += " <" + std::to_string(cell.number.load(std::memory_order_relaxed)) + "> ";
+    text += fmt::format(" <{}> ", cell.number.load(std::memory_order_relaxed));
     std::uint8_t const number = cell.handled.load(std::memory_order_relaxed);
     std::string const message =
         kind.message_name != nullptr ? kind.message_name(number) : std::string();

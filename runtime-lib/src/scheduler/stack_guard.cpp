@@ -41,7 +41,7 @@ extern "C" void janus_on_fault(int signal, siginfo_t* info, void*)
         ::alarm(timeout_seconds);
         write_error(
             {buffer, message_describer.load(std::memory_order_relaxed)(buffer, sizeof buffer)});
-        write_error(" (a recursion that does not end, or goes too deep)\n");
+        write_error(" (infinite or very deep recursion)\n");
     }
     // The same instruction faults again, and now as if nobody had listened.
     ::sigaction(signal, signal == SIGBUS ? &previous_bus_action : &previous_segv_action, nullptr);

@@ -1,9 +1,9 @@
 #include "scheduler/turn_watch.hpp"
 
 #include <algorithm>
-#include <string>
 
 #include "scheduler/scheduler.hpp"
+#include <fmt/format.h>
 
 namespace janus::detail {
 
@@ -90,10 +90,9 @@ void TurnWatch::look_after_stuck(Worker& worker, Seen& seen, std::int64_t millis
 void TurnWatch::report(Worker const& worker, Seen const& seen, std::int64_t milliseconds,
                        char const* consequence)
 {
-    scheduler_.log().write(LogLevel::warning, "stuck: " + scheduler_.describe_turn(*seen.runnable) +
-                                                  " for " + std::to_string(milliseconds) +
-                                                  " ms on worker " + std::to_string(worker.id) +
-                                                  consequence);
+    scheduler_.log().write(LogLevel::warning, fmt::format("stuck: {} for {} ms on worker {}{}",
+                                                          scheduler_.describe_turn(*seen.runnable),
+                                                          milliseconds, worker.id, consequence));
 }
 
 } // namespace janus::detail

@@ -8,6 +8,7 @@
 #include <cstring>
 #include <system_error>
 
+#include <fmt/format.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -28,9 +29,9 @@ namespace {
 std::string why_killed(int signal, unsigned limit_seconds)
 {
     if (signal == SIGALRM) {
-        return "it did not end within " + std::to_string(limit_seconds) + " s";
+        return fmt::format("it did not end within {} s", limit_seconds);
     }
-    return std::string("it was ended by a signal: ") + ::strsignal(signal);
+    return fmt::format("it was ended by a signal: {}", ::strsignal(signal));
 }
 
 } // namespace

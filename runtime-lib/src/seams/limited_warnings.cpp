@@ -1,6 +1,6 @@
 #include "seams/limited_warnings.hpp"
 
-#include <string>
+#include <fmt/format.h>
 
 namespace janus::detail {
 
@@ -10,7 +10,7 @@ void LimitedWarnings::write(std::int64_t second, std::string_view line) noexcept
         std::uint32_t const before = count_.exchange(0, std::memory_order_relaxed);
         if (before > each_second) {
             log_.write(LogLevel::warning,
-                       std::to_string(before - each_second) + " warnings were left out");
+                       fmt::format("{} warnings were suppressed", before - each_second));
         }
     }
     if (count_.fetch_add(1, std::memory_order_relaxed) < each_second) {

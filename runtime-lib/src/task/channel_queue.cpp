@@ -1,6 +1,6 @@
 #include <janus/detail/task/channel_queue.hpp>
 
-#include <string>
+#include <fmt/format.h>
 
 #include <janus/channel.hpp>
 #include <janus/values/channel_error.hpp>
@@ -21,7 +21,7 @@ namespace detail {
 void check_capacity(std::int64_t capacity, std::source_location where)
 {
     if (capacity < 0) {
-        panic("P002", "a channel cannot hold " + std::to_string(capacity) + " values", where);
+        panic("P002", fmt::format("a channel cannot hold {} values", capacity), where);
     }
 }
 

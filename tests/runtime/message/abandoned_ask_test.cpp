@@ -57,5 +57,5 @@ TEST_CASE("who gives up cancels what the handler of the request asks others", "[
     World world;
     world.run([&] { return give_up_on_one_that_asks(&notes); });
     REQUIRE(notes == Notes{"giving up", "Cancelled", "later", "alive"});
-    REQUIRE_FALSE(world.log.has("second answer"));
+    REQUIRE_FALSE(world.log.has("second reply"));
 }

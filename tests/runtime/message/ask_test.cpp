@@ -83,7 +83,7 @@ TEST_CASE("what an ask can end with", "[ask]")
     REQUIRE(world.run([] { return ask_one(ProbeMsg::Forget{}); }) == "NoReply");
     REQUIRE(world.run([] { return ask_one(ProbeMsg::Die{}); }) == "ActorCrashed");
     REQUIRE(world.run([] { return ask_one(ProbeMsg::Twice{}); }) == "1");
-    REQUIRE(world.log.has("a second answer"));
+    REQUIRE(world.log.has("a second reply"));
     REQUIRE(world.run(&ask_a_dead_one) == "ActorDead dead");
     REQUIRE(world.log.has("dead letter: ProbeMsg.Put"));
     REQUIRE(world.run(&acknowledge) == "ok");

@@ -197,5 +197,5 @@ TEST_CASE("warnings do not flood the log", "[observe]")
         gone.send(ProbeMsg::Put{1});
     });
     CHECK(world.log.lines().size() == 12);
-    CHECK(world.log.has("990 warnings were left out"));
+    CHECK(world.log.has("990 warnings were suppressed"));
 }

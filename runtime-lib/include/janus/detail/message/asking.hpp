@@ -163,7 +163,7 @@ template <class T> Asking<T> Reply<T>::wait(Duration timeout) const
 {
     Slot& target = *slot();
     if (target.waiter != &detail::current_cell()) [[unlikely]] {
-        panic("P005", "only who made a `Reply` can wait for it");
+        panic("P005", "only the creator of a `Reply` can wait for it");
     }
     target.owners.fetch_add(1, std::memory_order_relaxed);
     return Asking<T>(&target, detail::request_deadline(*target.waiter, timeout), false);
