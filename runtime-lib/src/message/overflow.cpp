@@ -42,7 +42,7 @@ struct Overflow {
 };
 
 constexpr PayloadOperations overflow_marker =
-    marker_operations("surplus", payload_offset<Overflow>, sizeof(Overflow));
+    marker_operations("overflow", payload_offset<Overflow>, sizeof(Overflow));
 
 Overflow& overflow_of(Envelope* marker) noexcept
 {
