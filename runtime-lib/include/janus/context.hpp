@@ -50,6 +50,7 @@ public:
 
     // The earlier one of this and its own deadline holds.
     Context with_deadline(Timestamp deadline) const;
+    Context with_timeout(Duration timeout) const;
     Context with_timeout(std::int64_t milliseconds) const;
     // Cancelled with this token, and no longer with the context it comes from.
     Context with_cancel(CancelToken token) const;

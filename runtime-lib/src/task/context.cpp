@@ -49,6 +49,11 @@ Context Context::with_timeout(std::int64_t milliseconds) const
     return with_deadline(Timestamp::from_milliseconds(add(now, milliseconds)));
 }
 
+Context Context::with_timeout(Duration timeout) const
+{
+    return with_timeout(timeout.millis());
+}
+
 Context Context::with_cancel(CancelToken token) const
 {
     Option<Timestamp> const limit = deadline();
