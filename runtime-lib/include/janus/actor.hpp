@@ -1,7 +1,7 @@
 #pragma once
-// All of Janus for hand-written C++: values, actors, grains, supervisors, files, JSON and HTTP. It
-// includes standard headers and <boost/core/nvp.hpp>, nothing heavier. A generated header includes
-// core.hpp and what else its module uses.
+// Includes all of Janus for hand-written C++: values, actors, grains, supervisors, files, JSON and
+// HTTP. Its only dependencies are standard headers and <boost/core/nvp.hpp>. A generated header
+// includes core.hpp instead, plus the headers that its module needs.
 
 #include <janus/core.hpp>
 

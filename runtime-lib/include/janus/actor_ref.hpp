@@ -1,8 +1,5 @@
 #pragma once
-// ActorRef<M>: the way to an actor that takes messages of type M. A small value that may be copied,
-// stored and sent. It stays valid over supervised restarts; once the actor is gone, sends become
-// dead letters and asks answer ActorDead. `tell`, `stop`, `kill`, `is_alive`, `id` may be called on
-// any thread; `send` and `ask` in an actor or in `main`.
+// ActorRef, the typed reference through which messages are sent to an actor.
 
 #include <type_traits>
 #include <utility>
@@ -22,43 +19,58 @@ namespace detail {
 template <class Case>
 using ReplyOf = std::remove_cvref_t<decltype(std::declval<Case&>().*reply_field<Case>::pointer)>;
 
-// Which protocols of A a reference to B may speak.
+// True if every protocol of A is also a protocol of B.
 template <class A, class B> inline constexpr bool speaks = std::is_same_v<A, B>;
 template <class A, class... Bs>
 inline constexpr bool speaks<A, OneOf<Bs...>> = (std::is_same_v<A, Bs> || ...);
 template <class... As, class... Bs>
 inline constexpr bool speaks<OneOf<As...>, OneOf<Bs...>> = (speaks<As, OneOf<Bs...>> && ...);
 
-// Blocks the calling thread, which must not be a worker's.
+// Sends the request and blocks until its reply or the timeout. Panics on a worker thread.
 void wait_for_reply(ReplySlot& slot, Address to, Envelope* envelope, Duration timeout);
 
 } // namespace detail
 
+/// Refers to an actor that accepts messages of type `M`.
+///
+/// A reference is a small value that may be copied, stored and sent. It stays valid when a
+/// supervisor restarts the actor. Once the actor is gone, sends become dead letters and asks fail
+/// with `ActorDead`.
+///
+/// Call `send`, `send_when_room` and `ask` from an actor, a task or `main`. Any thread may call
+/// `tell`, `stop`, `kill`, `is_alive` and `id`.
 template <class M> class ActorRef {
     template <class P> using Protocol = typename detail::ProtocolFor<M, P>::type;
     template <class P> static constexpr bool accepts = detail::ProtocolFor<M, P>::accepts;
 
 public:
+    /// The type of the messages that the actor accepts.
     using message = M;
 
+    /// Creates a reference to no actor, which behaves like a reference to an actor that is gone.
     ActorRef() = default;
+    /// Wraps an untyped address. Used by the runtime.
     explicit ActorRef(detail::Address address) : address_(address) {}
+    /// Narrows a reference to an actor with several protocols to some of those protocols.
     template <class Other>
         requires(!std::is_same_v<Other, M> && detail::speaks<M, Other>)
     ActorRef(ActorRef<Other> const& other) : address_(other.address()) {}
 
-    // May overfill its target; the sender then pauses before its next message.
+    /// Sends a message without waiting. If the mailbox is full, its `MailboxPolicy` applies. By
+    /// default the message is accepted anyway, and the sender pauses before its own next message.
     template <class P>
         requires accepts<P>
     void send(P&& payload) const
     {
         detail::post_from_turn(address_, make(std::forward<P>(payload)));
     }
-    // The awaitable form for loops: waits for room, and yields now and then.
+    /// Sends a message and returns an awaitable, for use in loops. Awaiting it pauses the sender
+    /// while the mailbox is full, and occasionally yields to other actors.
     template <class P>
         requires accepts<P> Sending send_when_room(P&& payload)
     const { return Sending(address_, make(std::forward<P>(payload))); }
-    // False when the mailbox is full or the actor is gone.
+    /// Sends a message unless the mailbox is full or the actor is gone. Returns whether it was
+    /// sent.
     template <class P>
         requires accepts<P>
     bool try_send(P&& payload) const
@@ -66,12 +78,18 @@ public:
         return detail::post_if_capacity(address_, make(std::forward<P>(payload))) ==
                detail::Delivery::delivered;
     }
-    // The same, from any thread.
+    /// Does what `try_send` does. Use this name on threads that do not belong to the actor system.
     template <class P>
         requires accepts<P>
     bool tell(P&& payload) const { return try_send(std::forward<P>(payload)); }
 
-    // Fills in the case's reply field, or else asks for the acknowledgement.
+    /// Sends a request and returns an awaitable that yields `Result<T, AskError>`, where `T` is the
+    /// type of the message's `Reply` field. If the message has no such field, the request completes
+    /// when its handler returns.
+    ///
+    /// Fails with `Timeout` after `timeout`, or at the deadline of the request that the caller is
+    /// handling if that is earlier. The handler may still have run. Fails with `MailboxFull` if the
+    /// mailbox is full, and with `Deadlock` if the receiver is waiting for the caller.
     template <class P>
         requires accepts<P>
     auto ask(P&& payload, Duration timeout = default_ask_timeout) const
@@ -83,7 +101,8 @@ public:
         return Asking<T>(slot, deadline, true);
     }
 
-    // Blocks the calling thread, which must not be one of the system's own.
+    /// Sends a request like `ask`, but blocks the calling thread and returns the result. Panics if
+    /// it is called on a worker thread of the actor system.
     template <class P>
         requires accepts<P>
     auto ask_blocking(P&& payload, Duration timeout = default_ask_timeout) const
@@ -95,13 +114,20 @@ public:
         return owner.take();
     }
 
+    /// Asks the actor to stop after it has handled the messages that are already in its mailbox.
     void stop(ExitReason reason = {}) const { detail::request_stop(address_, std::move(reason)); }
+    /// Ends the actor without handling its queued messages and without running `on_stop`.
     void kill() const { detail::request_kill(address_); }
+    /// Returns whether the actor still accepts messages. An inactive grain counts as alive.
     bool is_alive() const { return detail::is_alive(address_); }
+    /// Returns the `Pid` of the actor.
     Pid id() const { return detail::pid_of(address_); }
+    /// Returns the string "ActorRef".
     String to_text() const { return String("ActorRef"); }
 
+    /// Returns the untyped address. Used by the runtime.
     detail::Address address() const { return address_; }
+    /// Returns whether both references refer to the same actor.
     friend bool operator==(ActorRef const&, ActorRef const&) = default;
 
 private:
@@ -128,8 +154,8 @@ private:
     template <class P, class Slot> static detail::Envelope* make_request(P&& payload, Slot& slot)
     {
         using Case = std::remove_cvref_t<P>;
-        // The waiting end, the sending copies and, where the reply may go before the message is
-        // done, who handles it.
+        // The owners are the waiting end, the sending copies and, if the `Reply` may be used up
+        // before the handler returns, the handler.
         detail::begin_sending(slot, HasReplyField<Case> ? 3 : 2);
         slot.is_asked = true;
         if constexpr (HasReplyField<Case>) {
@@ -150,7 +176,9 @@ private:
 
 } // namespace janus
 
+/// Hashes a reference by the identity of its actor.
 template <class M> struct std::hash<janus::ActorRef<M>> {
+    /// Returns the hash.
     std::size_t operator()(janus::ActorRef<M> const& actor) const noexcept
     {
         return std::hash<std::uint32_t>()(actor.address().number);

@@ -1,7 +1,5 @@
 #pragma once
-// Channel<T>: a queue between tasks and actors. Sending waits while it is full (a channel of
-// capacity 0 waits for a receiver), receiving while it is empty; a closed channel is drained first.
-// A handle: copies speak of the same channel. Any thread may use it, tasks and actors may wait.
+// Channel, a bounded queue between tasks and actors, and the awaitables of its operations.
 
 #include <array>
 #include <coroutine>
@@ -25,7 +23,7 @@ namespace janus {
 
 namespace detail {
 
-// Panics if no channel can have it.
+// Panics if the capacity is negative.
 void check_capacity(std::int64_t capacity, std::source_location where);
 
 template <class T> class ChannelOf final : public ChannelQueue {
@@ -47,7 +45,7 @@ private:
     std::deque<T> buffer_;
 };
 
-// A send or receive, which begins when it is made.
+// The untyped part of a single send or receive. The operation starts when it is constructed.
 class OneOperation {
 public:
     OneOperation(OneOperation const&) = delete;
@@ -61,18 +59,18 @@ protected:
     ~OneOperation() = default;
 
     void begin(ChannelShare const& channel, bool sends, void* slot, std::source_location where);
-    // Before the value goes away.
+    // Leaves the channel's wait list. Call it before the value in the slot is destroyed.
     void withdraw() noexcept
     {
         if (wait_) {
             end_wait();
         }
     }
-    // False: the channel is closed.
+    // Ends the operation. Returns false if the channel is closed.
     bool finish() { return !wait_ || finish_wait(); }
 
 private:
-    // Most operations are done at once, and need none.
+    // The state of a blocked operation. Most operations complete at once and never create it.
     struct Wait : Waiter {
         Wait(ChannelShare const& on, bool sends, void* slot, std::source_location at);
 
@@ -91,13 +89,16 @@ private:
 
 } // namespace detail
 
+/// The awaitable that `Channel::recv` returns.
 template <class T> class [[nodiscard]] Receiving : public detail::OneOperation {
 public:
+    /// Starts to receive from the channel.
     Receiving(detail::ChannelShare const& channel, std::source_location where)
     {
         begin(channel, false, &value_, where);
     }
     ~Receiving() { withdraw(); }
+    /// Returns the value, or `ChannelClosed`. Throws `Cancelled` if the task was cancelled.
     Result<T, ChannelError> await_resume()
     {
         if (finish()) {
@@ -110,14 +111,17 @@ private:
     std::optional<T> value_;
 };
 
+/// The awaitable that `Channel::send` returns.
 template <class T> class [[nodiscard]] SendingInto : public detail::OneOperation {
 public:
+    /// Starts to send the value to the channel.
     SendingInto(detail::ChannelShare const& channel, T value, std::source_location where)
         : value_(std::move(value))
     {
         begin(channel, true, &value_, where);
     }
     ~SendingInto() { withdraw(); }
+    /// Returns success, or `ChannelClosed`. Throws `Cancelled` if the task was cancelled.
     Result<void, ChannelError> await_resume()
     {
         if (finish()) {
@@ -130,22 +134,26 @@ private:
     T value_;
 };
 
-// The cases of a select. The channel must outlive them.
+/// A case of `Selecting` that receives a value. The channel must outlive the case.
 template <class T> class ReceiveCase {
 public:
+    /// Prepares the case. Use `Channel::receive_case` instead.
     explicit ReceiveCase(detail::ChannelQueue& channel) : operation(channel, false, &value_) {}
-    // The received value, once this case was chosen.
+    /// Returns the received value. Call it only after this case was chosen.
     T take() { return *std::move(value_); }
 
 private:
     std::optional<T> value_;
 
 public:
+    /// Used by `Selecting`.
     detail::ChannelOperation operation;
 };
 
+/// A case of `Selecting` that sends a value. The channel must outlive the case.
 template <class T> class SendCase {
 public:
+    /// Prepares the case. Use `Channel::send_case` instead.
     SendCase(detail::ChannelQueue& channel, T value)
         : value_(std::move(value)), operation(channel, true, &value_)
     {}
@@ -154,33 +162,49 @@ private:
     T value_;
 
 public:
+    /// Used by `Selecting`.
     detail::ChannelOperation operation;
 };
 
+/// Passes values between tasks and actors in FIFO order, like a channel in Go.
+///
+/// Sending waits while the channel is full, and receiving waits while it is empty. With capacity 0
+/// a sender waits for a receiver. Receivers still get the buffered values of a closed channel.
+/// Copies refer to the same channel. Only actors, tasks and `main` may call `send` and `recv`; any
+/// thread may call the other functions.
 template <class T> class Channel {
 public:
+    /// Creates an unbuffered channel.
     Channel() : Channel(0) {}
+    /// Creates a channel that buffers up to `capacity` values. Panics if `capacity` is negative.
     static Channel buffered(std::int64_t capacity,
                             std::source_location where = std::source_location::current())
     {
         detail::check_capacity(capacity, where);
         return Channel(capacity);
     }
+    /// Creates a channel in which every send waits for a receiver.
     static Channel unbuffered() { return Channel(0); }
 
+    /// Starts a send, and returns an awaitable that fails with `ChannelClosed` if the channel is
+    /// closed.
     SendingInto<T> send(T value, std::source_location where = std::source_location::current()) const
     {
         return SendingInto<T>(state_, std::move(value), where);
     }
+    /// Starts a receive, and returns an awaitable that yields the value. It fails with
+    /// `ChannelClosed` if the channel is closed and empty.
     Receiving<T> recv(std::source_location where = std::source_location::current()) const
     {
         return Receiving<T>(state_, where);
     }
+    /// Sends without waiting. Returns false, and drops the value, if the channel is full or closed.
     bool try_send(T value) const
     {
         detail::ChannelOperation operation(*state_, true, &value);
         return state_->attempt(operation);
     }
+    /// Receives without waiting. Returns `none` if no value is available.
     Option<T> try_recv() const
     {
         std::optional<T> value;
@@ -190,14 +214,23 @@ public:
         }
         return *std::move(value);
     }
+    /// Returns a case for `Selecting` that sends `value`.
     SendCase<T> send_case(T value) const { return SendCase<T>(*state_, std::move(value)); }
+    /// Returns a case for `Selecting` that receives a value.
     ReceiveCase<T> receive_case() const { return ReceiveCase<T>(*state_); }
 
+    /// Closes the channel and wakes all waiting senders and receivers. Closing it again does
+    /// nothing.
     void close() const noexcept { state_->close(); }
+    /// Returns whether the channel was closed.
     bool is_closed() const noexcept { return state_->is_closed(); }
+    /// Returns the number of buffered values.
     std::int64_t len() const noexcept { return state_->length(); }
+    /// Returns the capacity of the buffer.
     std::int64_t cap() const noexcept { return state_->capacity(); }
+    /// Returns the string "Channel".
     String to_text() const { return String("Channel"); }
+    /// Returns whether both handles refer to the same channel.
     friend bool operator==(Channel const&, Channel const&) = default;
 
 private:

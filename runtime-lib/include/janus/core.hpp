@@ -1,9 +1,9 @@
 #pragma once
-// Included by every generated header: values, and actors that send and receive. A generated source
-// says that it is one and includes what else it uses. Hand-written C++ that includes the header of
-// a module gets all of Janus with it.
+// Declares values, and actors that send and receive. Every generated header includes this file. A
+// generated source file defines JANUS_GENERATED and includes the other headers that it needs.
+// Hand-written C++ that includes a module's header gets all of Janus.
 
-// The same versions as in cmake/JanusCompilers.cmake, for who compiles without CMake.
+// This repeats the version check of cmake/JanusCompilers.cmake for builds that do not use CMake.
 #if defined(__clang__) ? __clang_major__ < 16 : defined(__GNUC__) && __GNUC__ < 12
 #error "Janus needs g++ 12 or clang 16, or newer ones"
 #endif

@@ -1,9 +1,5 @@
 #pragma once
-// Mailbox<M>: an actor's end of its message queue. `receive()` yields the messages of each sender
-// in the order they were sent; `next()` yields the same, but the message stays in its envelope
-// until the one after it is asked for; `receive_for(time)` yields nothing when the mailbox stayed
-// empty so long. Asking for the next message completes the acknowledgement of the previous one.
-// Only the actor's own coroutine may use it.
+// Mailbox, the receiving end of an actor's message queue.
 
 #include <coroutine>
 #include <cstdint>
@@ -25,17 +21,20 @@ namespace janus {
 
 namespace detail {
 
-// Ends the handling of the current message with success.
+// Finishes the current request successfully, and sends its acknowledgement if the sender asked for
+// one. The cell must be handling a request.
 void complete_message(Cell& cell) noexcept;
-// Moves what was sent into the cell's own queue; true if there is a message to receive.
+// Moves the inbox into the cell's private queue. Returns whether there is a message to receive.
 bool refill(Cell& cell) noexcept;
-// The next message; there is one. It becomes the one being handled.
+// Removes the next message, which must exist, and makes it the current message.
 Envelope* take_envelope(Cell& cell) noexcept;
-// A sending copy of the current message's acknowledgement; null if nobody asked for one.
+// Returns a new sending copy of the current message's acknowledgement, or null if the sender did
+// not ask for one.
 ReplySlot* share_acknowledgement(Cell& cell) noexcept;
-// The same as `has_message` when the first message is a request: those that nobody waits for any
-// more are dropped.
+// The slow path of `has_message`, for a queue that begins with a request. Drops the leading
+// requests that their callers have abandoned.
 bool has_wanted_message(Cell& cell) noexcept;
+// Returns the instant `time` from now, in milliseconds since the system started, rounded up.
 std::int64_t due_after(Cell const& cell, Duration time) noexcept;
 
 inline bool has_message(Cell& cell) noexcept
@@ -48,33 +47,44 @@ inline bool has_message(Cell& cell) noexcept
     return newest != reinterpret_cast<std::uintptr_t>(cell.in_place) && refill(cell);
 }
 
-// Ends the handling of the current message. Returns the next one as `take_envelope` does, or null
-// if the turn's step must end before it can be taken. `begin_next`: it may stay in the inbox.
+// Both functions finish the current message and return the next one, like `take_envelope`. They
+// return null if the coroutine must suspend first. `begin_next` may leave the message in the inbox
+// while it is handled; see message/in_place.hpp.
 Envelope* begin_receive(Cell& cell) noexcept;
 Envelope* begin_next(Cell& cell) noexcept;
 
 } // namespace detail
 
+/// Delivers an actor's messages to its coroutine, in the order in which each sender sent them.
+///
+/// Asking for the next message acknowledges the previous one. Only the actor's own coroutine may
+/// use its mailbox.
 template <class M> class Mailbox {
 public:
+    /// Attaches to the cell of an actor. Used by the runtime.
     explicit Mailbox(detail::Cell& cell) : cell_(cell) {}
     Mailbox(Mailbox const&) = delete;
     Mailbox& operator=(Mailbox const&) = delete;
     ~Mailbox() { close(); }
 
+    /// The awaitable that `receive` returns.
     class Receive : detail::MessageWaiter {
     public:
+        /// Used by `Mailbox::receive`.
         explicit Receive(detail::Cell& cell) : MessageWaiter{{nullptr, true}}, cell_(cell) {}
 
+        /// Finishes the previous message. Returns true if the next one can be handled at once.
         bool await_ready() noexcept
         {
             taken = detail::begin_receive(cell_);
             return taken != nullptr;
         }
+        /// Suspends the actor until it can handle a message.
         void await_suspend(std::coroutine_handle<> caller) noexcept
         {
             detail::suspend(cell_, caller, *this);
         }
+        /// Returns the message.
         M await_resume()
         {
             detail::Envelope* const envelope =
@@ -88,10 +98,13 @@ public:
         detail::Cell& cell_;
     };
 
+    /// The awaitable that `next` returns.
     class Next {
     public:
+        /// Used by `Mailbox::next`.
         explicit Next(Mailbox& mailbox) : mailbox_(mailbox) {}
 
+        /// Destroys the previous message. Returns true if the next one can be handled at once.
         bool await_ready() noexcept
         {
             mailbox_.close();
@@ -99,11 +112,13 @@ public:
                                     : detail::begin_receive(mailbox_.cell_);
             return taken_ != nullptr;
         }
+        /// Suspends the actor until it can handle a message.
         void await_suspend(std::coroutine_handle<> caller) noexcept
         {
             detail::suspend(mailbox_.cell_, caller, late_,
                             {{.ready = nullptr, .receives = true, .keeps = opens_in_place}});
         }
+        /// Returns a reference to the message.
         M& await_resume()
         {
             if (taken_ == nullptr) {
@@ -121,22 +136,27 @@ public:
         detail::LazyWaiter<detail::MessageWaiter> late_;
     };
 
+    /// The awaitable that `receive_for` returns.
     class ReceiveFor : detail::Waiter {
     public:
+        /// Used by `Mailbox::receive_for`.
         ReceiveFor(detail::Cell& cell, Duration time)
             : Waiter{&ReceiveFor::is_ready, true}, cell_(cell), time_(time)
         {}
 
+        /// Finishes the previous message. Returns true if the next one can be handled at once.
         bool await_ready() noexcept
         {
             taken_ = detail::begin_receive(cell_);
             return taken_ != nullptr;
         }
+        /// Suspends the actor until a message arrives or the time is up.
         void await_suspend(std::coroutine_handle<> caller) noexcept
         {
             detail::arm(timer_, cell_, detail::due_after(cell_, time_));
             detail::suspend(cell_, caller, *this);
         }
+        /// Returns the message, or `none` after the timeout.
         Option<M> await_resume()
         {
             detail::disarm(timer_);
@@ -161,23 +181,29 @@ public:
         detail::Cell& cell_;
         Duration time_;
         detail::Timer timer_;
-        detail::Envelope* taken_ = nullptr; // without having waited
+        detail::Envelope* taken_ = nullptr; // set if a message was available without waiting
     };
 
+    /// Returns the actor's cell. Used by the runtime.
     detail::Cell& cell() const noexcept { return cell_; }
 
+    /// Returns an awaitable that yields the next message by value.
     Receive receive() { return Receive(cell_); }
+    /// Returns an awaitable that yields a reference to the next message, which avoids moving it.
+    /// The reference is valid until the result of the following `next` is awaited.
     Next next() { return Next(*this); }
+    /// Returns an awaitable that yields the next message, or `none` if none arrives within `time`.
     ReceiveFor receive_for(Duration time) { return ReceiveFor(cell_, time); }
 
-    // The acknowledgement of the message received last; sending it early is not a double reply.
+    /// Returns the acknowledgement of the current message, which is empty unless the sender used
+    /// `ask`. Sending it before the handler returns does not count as a second reply.
     Reply<void> acknowledgement()
     {
         return Reply<void>::adopt(detail::share_acknowledgement(cell_));
     }
 
 private:
-    // A message of one of several protocols is another type than what lies in the envelope.
+    // With several protocols, `M` is a `OneOf` that must be built from the envelope's payload.
     static constexpr bool opens_in_place = !detail::is_one_of<M>::value;
     using Opened = std::conditional_t<opens_in_place, detail::Envelope*, Option<M>>;
 
@@ -190,7 +216,7 @@ private:
             return opened_.emplace(detail::open_envelope<M>(envelope));
         }
     }
-    // The message asked for last is over.
+    // Destroys the message that `next` yielded last.
     void close() noexcept
     {
         if constexpr (opens_in_place) {

@@ -1,6 +1,7 @@
 #pragma once
-// What `janusc run` compiles once for all programs: every header that generated code may include,
-// and the templates that most programs instantiate. Not for hand-written C++.
+// The header that `janusc run` precompiles once for all programs. It holds every header that
+// generated code may include, and the templates that most programs instantiate. Hand-written C++
+// should not include it.
 
 #include <janus/actor.hpp>
 #include <janus/detail/message/module_variables.hpp>
@@ -13,12 +14,13 @@
 #include <janus/values/loan.hpp>
 #include <janus/values/trait_objects.hpp>
 
-// clang keeps their code beside the header; g++ would instantiate them again for each module.
+// clang stores instantiated code with the precompiled header. g++ would instantiate the templates
+// again for each module, so it gains nothing from this section.
 #ifdef __clang__
 
-// Nothing in here is ever called. Unlike `extern template`, using a type also reaches its member
-// templates and the standard library's helpers. More is not better: clang reads all instances of a
-// template as soon as a module needs one.
+// These functions are never called. Using a type, unlike `extern template`, also instantiates its
+// member templates and the standard library's helpers. Keep the list short, because clang reads all
+// instances of a template as soon as a module needs one of them.
 namespace janus::detail::precompiled {
 
 template <class T> void use_value(T value)

@@ -1,10 +1,7 @@
 #pragma once
-// The local registry of names (`register_name`, `whereis`), links, monitors and delayed sends. From
-// inside an actor or `main`. A name is free again when its actor is gone. Each `monitor` tells the
-// running actor once when the other one ends: its `on_down`, or the function given. A restart is an
-// end; who wants to know of the next one monitors again. Of two linked actors an abnormal end of
-// either ends the other, unless that one called `trap_exits`: then its `on_down` is told of every
-// end. The links and monitors an actor made end with its incarnation.
+// The node's registry of actor names, links and monitors as in Erlang, and delayed sends. Call
+// these functions from an actor, a task or `main`. The links and monitors that an actor creates end
+// with its incarnation.
 
 #include <functional>
 #include <memory>
@@ -26,7 +23,7 @@ namespace detail {
 
 bool register_address(String const& name, Address address, Protocols protocols);
 void unregister_address(String const& name);
-// Nobody if the name is unknown, its actor gone, or of other protocols.
+// Returns an empty address if the name is unknown, or its actor is gone or lacks a protocol.
 Address find_registered(String const& name, Protocols const& protocols);
 
 void monitor_address(Address address,
@@ -44,7 +41,8 @@ void release_delayed(DelayedSend* sending) noexcept;
 
 } // namespace detail
 
-// Fails with `name_taken` while another living actor has the name.
+/// Registers an actor under a name on this node. The name becomes free when the actor is gone.
+/// Fails with `name_taken` if another living actor has the name.
 template <class M> Result<void, Error> register_name(String const& name, ActorRef<M> const& actor)
 {
     if (!detail::register_address(name, actor.address(), detail::ProtocolsOf<M>::list())) {
@@ -53,12 +51,14 @@ template <class M> Result<void, Error> register_name(String const& name, ActorRe
     return Unit{};
 }
 
-// The name is free again; does nothing if nobody has it.
+/// Frees the name. Does nothing if the name is not registered.
 inline void unregister_name(String const& name)
 {
     detail::unregister_address(name);
 }
 
+/// Returns the actor that has the name, or `none` if there is no such living actor or it does not
+/// accept `M`.
 template <class M> Option<ActorRef<M>> whereis(String const& name)
 {
     detail::Address const found = detail::find_registered(name, detail::ProtocolsOf<M>::list());
@@ -68,11 +68,14 @@ template <class M> Option<ActorRef<M>> whereis(String const& name)
     return ActorRef<M>(found);
 }
 
+/// Runs the caller's `on_down` hook once when `actor` ends. A restart counts as an end, so monitor
+/// the actor again to learn of the next one.
 template <class M> void monitor(ActorRef<M> const& actor)
 {
     detail::monitor_address(actor.address());
 }
-// `handler(pid, reason)` runs inside the actor, between messages; it may return a task.
+/// Monitors `actor`, but calls `handler(pid, reason)` instead of `on_down`. The handler runs in the
+/// calling actor between two messages, and may return a task.
 template <class M, class Handler> void monitor(ActorRef<M> const& actor, Handler handler)
 {
     detail::monitor_address(
@@ -80,41 +83,52 @@ template <class M, class Handler> void monitor(ActorRef<M> const& actor, Handler
             return detail::call_hook([&] { return handler(pid, reason); });
         });
 }
+/// Removes all of the caller's monitors of `actor`, including pending notifications.
 template <class M> void demonitor(ActorRef<M> const& actor)
 {
     detail::demonitor_address(actor.address());
 }
+/// Links the caller with `actor`. If either ends abnormally, the other ends too, unless it has
+/// called `trap_exits`.
 template <class M> void link(ActorRef<M> const& actor)
 {
     detail::link_address(actor.address());
 }
+/// Removes the link between the caller and `actor`.
 template <class M> void unlink(ActorRef<M> const& actor)
 {
     detail::unlink_address(actor.address());
 }
 
-// From now on the ends of linked actors are told to `on_down` and end nobody.
+/// Sets whether the caller traps exits. If it does, every end of a linked actor is reported to
+/// `on_down` instead of ending the caller.
 inline void trap_exits(bool on = true)
 {
     detail::trap_exits_here(on);
 }
 
-// A message on its way later, or none. Dropping the handle does not cancel it; copies are handles
-// of the same message.
+/// Refers to a message that `send_after` has scheduled. Copies refer to the same message, and
+/// destroying a handle does not cancel the message.
 class DelayedMessage {
 public:
+    /// Creates a handle that refers to no message.
     DelayedMessage() = default;
+    /// Used by `send_after`.
     explicit DelayedMessage(detail::DelayedSend* sending) : sending_(sending) {}
+    /// Takes over the other handle, which is left empty.
     DelayedMessage(DelayedMessage&& other) noexcept
         : sending_(std::exchange(other.sending_, nullptr))
     {}
+    /// Creates another handle to the same message.
     DelayedMessage(DelayedMessage const& other) noexcept : sending_(other.sending_)
     {
         if (sending_ != nullptr) {
             detail::share_delayed(sending_);
         }
     }
+    /// Returns the string "DelayedMessage".
     String to_text() const { return String("DelayedMessage"); }
+    /// Makes this handle refer to the other handle's message.
     DelayedMessage& operator=(DelayedMessage other) noexcept
     {
         std::swap(sending_, other.sending_);
@@ -127,8 +141,8 @@ public:
         }
     }
 
-    // Takes the message back, also when it waits in the mailbox already. Does nothing once it is
-    // being handled.
+    /// Withdraws the message, even if it is already in the mailbox. Does nothing once the receiver
+    /// has begun to handle it.
     void cancel() const
     {
         if (sending_ != nullptr) {
@@ -140,13 +154,15 @@ private:
     detail::DelayedSend* sending_ = nullptr;
 };
 
+/// Calls `message.cancel()`.
 inline void cancel(DelayedMessage const& message)
 {
     message.cancel();
 }
 
-// A message to itself ends with the actor's incarnation: it does not arrive after a restart or a
-// grain's sleep.
+/// Sends a message after `time`, and returns a handle that can cancel it. A message from an actor
+/// to itself belongs to the current incarnation, so it does not arrive after a restart or after a
+/// grain was deactivated.
 template <class M, class P>
 DelayedMessage send_after(Duration time, ActorRef<M> const& to, P&& message)
 {

@@ -1,8 +1,5 @@
 #pragma once
-// Reply<T>: the right to answer one request, carried in a message. It may be copied, stored and
-// forwarded; the first answer wins, later ones are ignored with a warning. When the last sending
-// copy dies unanswered, the caller gets NoReply (ActorCrashed if by a crash). `Reply<T>::create()`
-// is the waiting end; copying it makes sending copies. Copies may answer on any thread.
+// Reply, the handle through which a request is completed.
 
 #include <cstdint>
 #include <type_traits>
@@ -18,12 +15,12 @@ namespace janus {
 
 template <class T> class Asking;
 
-// How long an `ask` waits unless it says otherwise.
+/// The timeout of an `ask` that does not specify one.
 inline constexpr Duration default_ask_timeout = seconds(5);
 
 namespace detail {
 
-// A handler's own error, as the caller sees it.
+// Converts a handler's error to the error that the caller of `ask` sees.
 inline AskError to_ask_error(AskError error)
 {
     return error;
@@ -37,14 +34,22 @@ AskError to_ask_error(E const& error)
 
 } // namespace detail
 
+/// Completes one request with a value of type `T`, or with an error.
+///
+/// A `Reply` travels in a message, and may be copied, stored, forwarded and used on any thread. The
+/// first reply wins, and later replies are ignored with a warning. If the last sending copy is
+/// destroyed without a reply, the caller gets `NoReply`, or `ActorCrashed` if a crash destroyed it.
 template <class T> class Reply {
     using Slot = detail::ReplySlotOf<T>;
     using Value = std::conditional_t<std::is_void_v<T>, Unit, T>;
 
 public:
+    /// The type of the value that the caller receives.
     using value_type = T;
 
+    /// Creates an empty reply, which discards whatever is sent through it.
     Reply() = default;
+    /// Creates a sending copy, even if `other` is the waiting end.
     Reply(Reply const& other) noexcept
         : bits_(other.has_slot() ? other.bits_ & ~waiting_end : other.bits_)
     {
@@ -52,11 +57,13 @@ public:
             detail::add_sender(*slot());
         }
     }
+    /// Takes over the role of `other`, which is left empty.
     Reply(Reply&& other) noexcept : bits_(std::exchange(other.bits_, 0)) {}
     /// Converts between `Reply<void>` and `Reply<Unit>`.
     template <detail::OtherNothing<T> Other>
     Reply(Reply<Other> other) noexcept : bits_(std::exchange(other.bits_, 0))
     {}
+    /// Releases the current request and takes over that of `other`.
     Reply& operator=(Reply other) noexcept
     {
         std::swap(bits_, other.bits_);
@@ -64,9 +71,12 @@ public:
     }
     ~Reply() { release(); }
 
+    /// Creates the waiting end of a new reply. Pass copies of it to other actors, and then call
+    /// `wait`. Panics outside an actor, a task or `main`.
     static Reply create();
 
-    // The same end once more, where a copy of the waiting end would be a sending one.
+    /// Returns a copy that keeps this reply's role, so the waiting end yields another waiting end.
+    /// Used by generated code.
     Reply held() const
     {
         if (!has_slot() || (bits_ & waiting_end) == 0) {
@@ -78,44 +88,56 @@ public:
         return same;
     }
 
-    // Waits for the answer; only in the actor, task or `main` that made it: panics elsewhere.
+    /// Returns an awaitable that yields the reply, or fails with `Timeout` after `timeout`. Panics
+    /// unless the caller is the actor, task or `main` that called `create`.
     Asking<T> wait(Duration timeout = default_ask_timeout) const;
 
+    /// Completes a request that has no result.
     void send() requires detail::Nothing<T> { complete(Unit{}); }
+    /// Does the same as `send()`.
     void ok() requires detail::Nothing<T> { complete(Unit{}); }
+    /// Completes the request with `value`.
     template <class U>
         requires(!std::is_void_v<T> && std::is_convertible_v<U&&, Value>)
     void send(U&& value) { complete(static_cast<Value>(std::forward<U>(value))); }
+    /// Fails the request. The caller gets an `AskError` unchanged, and any other error as
+    /// `AskError::Failed` with the name of that error.
     template <class E> void fail(E&& error)
     {
         complete(detail::to_ask_error(std::forward<E>(error)));
     }
 
-    // A constant binding (`if let Some(reply) = kept`) answers, and stays as it is.
+    /// Completes a request that has no result. The `const` overloads serve constant bindings such
+    /// as `if let Some(reply) = kept`, and do not release the request.
     void send() const requires detail::Nothing<T> { publish(Unit{}); }
+    /// Does the same as `send()`.
     void ok() const requires detail::Nothing<T> { publish(Unit{}); }
+    /// Completes the request with `value`.
     template <class U>
         requires(!std::is_void_v<T> && std::is_convertible_v<U&&, Value>)
     void send(U&& value) const { publish(static_cast<Value>(std::forward<U>(value))); }
+    /// Fails the request with `error`.
     template <class E> void fail(E&& error) const
     {
         publish(detail::to_ask_error(std::forward<E>(error)));
     }
 
+    /// Returns the string "Reply".
     String to_text() const { return String("Reply"); }
 
-    // Somebody can be answered.
+    /// Returns whether this reply refers to a request.
     explicit operator bool() const { return has_slot(); }
+    /// Returns whether both replies refer to the same request.
     friend bool operator==(Reply const& a, Reply const& b) { return a.slot() == b.slot(); }
 
-    // For the runtime: a sending copy of a slot that already counts it.
+    /// Wraps a slot that has already counted this sending copy. Used by the runtime.
     static Reply adopt(detail::ReplySlot* slot)
     {
         Reply reply;
         reply.bits_ = reinterpret_cast<std::uintptr_t>(slot);
         return reply;
     }
-    // Null if it answers nobody.
+    /// Returns the slot, or null if the reply is empty. Used by the runtime.
     detail::ReplySlot* reply_slot() const { return has_slot() ? slot() : nullptr; }
 
 private:
@@ -131,7 +153,7 @@ private:
         return static_cast<Slot*>(base);
     }
 
-    // False if nobody is left to answer.
+    // Returns false if the reply is empty or the request was already completed.
     template <class U> bool publish(U&& value) const
     {
         if (!has_slot()) {

@@ -1,6 +1,6 @@
 #pragma once
-// Seams: the few things the runtime's logic asks of the world. The real ones live in one folder;
-// tests and the simulator bring their own. Chosen when a system starts.
+// Seams are the interfaces through which the runtime reaches the outside world. The real
+// implementations are in src/seams. Tests and the simulator pass their own when a system starts.
 
 #include <cstdint>
 #include <functional>
@@ -11,47 +11,56 @@
 
 namespace janus {
 
+/// Provides the time. Any thread may call it.
 class Clock {
 public:
     virtual ~Clock() = default;
-    // Never goes back; also counts while the machine sleeps.
+    /// Returns monotonic time, which keeps running while the machine is suspended.
     virtual std::int64_t boot_nanoseconds() noexcept = 0;
-    // The same, up to `coarse_error` behind, if that is cheaper to get.
+    /// Returns the same time more cheaply, but up to `coarse_error()` behind.
     virtual std::int64_t coarse_nanoseconds() noexcept { return boot_nanoseconds(); }
+    /// Returns the maximum lag of `coarse_nanoseconds()`, in nanoseconds.
     virtual std::int64_t coarse_error() const noexcept { return 0; }
-    // Since 1970, UTC.
+    /// Returns the time since 1970-01-01 UTC.
     virtual std::int64_t wall_nanoseconds() noexcept = 0;
 };
 
+/// Provides random numbers, which need not be cryptographically secure. Any thread may call it.
 class Random {
 public:
     virtual ~Random() = default;
+    /// Returns 64 random bits.
     virtual std::uint64_t next() noexcept = 0;
 };
 
+/// The severity of a log line. As a minimum level, `off` suppresses all lines.
 enum class LogLevel : std::uint8_t { debug, info, warning, error, off };
 
+/// Receives the runtime's own log lines, such as crash reports. Any thread may call it.
 class Log {
 public:
     virtual ~Log() = default;
-    // One line, without its newline. Any thread.
+    /// Writes one line, which is passed without its newline.
     virtual void write(LogLevel level, std::string_view line) noexcept = 0;
-    // Whether a crash of this line is worth its backtrace, which takes long to find.
+    /// Returns whether the crash report with this line should get a backtrace, which is slow to
+    /// build.
     virtual bool shows_backtrace(std::string_view) const noexcept { return true; }
 };
 
-// Legal but rare things: the runtime asks at the places where they may happen, and a simulation
-// makes them happen often. Nobody asks in a real run.
+/// Injects faults in a simulation. The runtime consults it wherever a rare but legal event can
+/// happen, so that the simulator can make such events frequent. A real run has no `Faults`.
 class Faults {
 public:
+    /// The places at which a fault can be injected.
     enum class Site : std::uint8_t {
-        grain_deactivates, // though it is not long idle
-        memory_pressure,   // so that an idle grain hibernates
-        mailbox_is_long,   // so that it moves with its grain
-        commit_is_late,    // a write or a read of the store takes a while
-        outcome_unknown,   // the store does not say whether it has written
-        commit_refused,
-        // Not legal: planted by tests, to see that a simulation finds such bugs.
+        grain_deactivates, ///< A grain is deactivated before its idle timeout.
+        memory_pressure,   ///< An idle grain hibernates as if memory were short.
+        mailbox_is_long,   ///< A migrating grain transfers its mailbox.
+        commit_is_late,    ///< A write or read of the store is delayed.
+        outcome_unknown,   ///< The store does not report whether a write succeeded.
+        commit_refused,    ///< The store rejects a commit.
+        // The remaining sites are deliberate bugs. Tests enable them to prove that the simulator
+        // detects such bugs.
         bug_replies_twice,
         bug_forgets_monitor,
         bug_serves_alone,
@@ -71,8 +80,9 @@ public:
     };
 
     virtual ~Faults() = default;
+    /// Returns whether the fault should happen now.
     virtual bool should_inject(Site site) noexcept = 0;
-    // Calls it after some time.
+    /// Runs `call` after a simulated delay.
     virtual void later(std::function<void()> call) = 0;
 };
 
@@ -81,17 +91,18 @@ class Tracer; // tracing.hpp
 
 class Store; // store.hpp
 
-// Why a node cannot be part of its cluster: one line with the cause, and one with the remedy.
+/// Reports why a node cannot take part in its cluster. The message has one line with the cause and
+/// one with a hint.
 class ClusterError : public std::runtime_error {
 public:
     using std::runtime_error::runtime_error;
 };
 
-// Where grains are kept.
+/// Opens the store in which grains are kept.
 class Stores {
 public:
     virtual ~Stores() = default;
-    // `where` and `program` as in `open_store`. Throws StoreError.
+    /// Opens a store, with `where` and `program` as in `open_store`. Throws `StoreError`.
     virtual std::unique_ptr<Store> open(std::string const& where, std::string const& program) = 0;
 };
 
@@ -104,37 +115,37 @@ class SimulationObserver;
 struct Runnable;
 class Scheduler;
 
-// In place of workers: one thread runs everything, in an order of the executor's choice.
+// Replaces the worker threads. One thread runs every turn, in an order that the executor chooses.
 class Executor {
 public:
     virtual ~Executor() = default;
     virtual void ready(Runnable& runnable) noexcept = 0;
-    // Runs until `done(context)` or the instant of the clock; false if it is not done then, or
-    // nothing is left that could make it so.
+    // Runs turns until `done(context)` is true. Returns false if the clock reaches
+    // `due_nanoseconds` first, or if nothing is left to run.
     virtual bool run_until(bool (*done)(void*), void* context, std::int64_t due_nanoseconds) = 0;
-    // Of several systems that run here, none but this one has anything to do, now or later.
+    // Returns whether all other systems on this executor are without work, now and in the future.
     virtual bool others_are_idle(Scheduler const&) noexcept { return true; }
 };
 
 } // namespace detail
 
-// Null members mean the real thing. With an executor the system starts no threads and time stands
-// still unless the executor moves the clock. Without a tracer nothing is traced, without faults
-// there are none but real ones. All must outlive the system; a process may hold several, each with
-// its own.
+/// Selects the implementations that a system uses. A null member selects the real implementation,
+/// or none if there is no real one. Every object must outlive the system. Each system in a process
+/// may have its own seams.
 struct Seams {
-    Clock* clock = nullptr;
-    Random* random = nullptr;
-    Log* log = nullptr;
+    Clock* clock = nullptr;   ///< The source of time.
+    Random* random = nullptr; ///< The source of random numbers.
+    Log* log = nullptr;       ///< The destination of the runtime's log lines.
+    /// If this is set, the system starts no threads, and only the executor advances the clock.
     detail::Executor* executor = nullptr;
-    Tracer* tracer = nullptr;
-    Faults* faults = nullptr;
-    Output* output = nullptr;
-    detail::FileSystem* files = nullptr;
-    Stores* stores = nullptr;
-    detail::Net* net = nullptr;                         // to other nodes
-    detail::Net* sockets = nullptr;                     // of `std.net`
-    detail::SimulationObserver* sim_observer = nullptr; // none but in simulations
+    Tracer* tracer = nullptr;                           ///< Receives trace events.
+    Faults* faults = nullptr;                           ///< Injects faults.
+    Output* output = nullptr;                           ///< Receives what the program prints.
+    detail::FileSystem* files = nullptr;                ///< The file system.
+    Stores* stores = nullptr;                           ///< Opens the store.
+    detail::Net* net = nullptr;                         ///< The network between nodes.
+    detail::Net* sockets = nullptr;                     ///< The network behind `std.net`.
+    detail::SimulationObserver* sim_observer = nullptr; ///< Checks invariants in a simulation.
 };
 
 } // namespace janus

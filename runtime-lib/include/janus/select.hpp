@@ -1,7 +1,5 @@
 #pragma once
-// Selecting: a `select`: waits until one of its cases can go on and does that one. Ready cases are
-// chosen fairly. Awaiting it yields the number of the case, or one of the named outcomes. A closed
-// channel's case is skipped while there is another one. Belongs to one task.
+// Selecting, which implements the `select` statement over channels.
 
 #include <array>
 #include <coroutine>
@@ -18,12 +16,21 @@
 
 namespace janus {
 
+/// Waits until one of several channel operations can proceed, and performs that operation.
+///
+/// Awaiting it yields the index of the chosen case, or one of the negative constants below. The
+/// choice among ready cases is fair. Cases of closed channels are skipped. Only the task that
+/// created the object may use it.
 class [[nodiscard]] Selecting {
 public:
+    /// The result if the timeout has passed.
     static constexpr int timed_out = detail::Selection::timed_out;
+    /// The result if no case was ready and `set_default` was called.
     static constexpr int none_ready = detail::Selection::none_ready;
+    /// The result if all channels are closed and there is neither a timeout nor a default.
     static constexpr int all_closed = detail::Selection::all_closed;
 
+    /// Selects among `SendCase` and `ReceiveCase` objects, which must outlive this object.
     template <class... Cases>
     explicit Selecting(std::source_location where, Cases&... cases) : where_(where)
     {
@@ -45,17 +52,20 @@ public:
         }
     }
 
-    // Chooses `timed_out` when nothing could go on for so long.
+    /// Makes the select yield `timed_out` if no case becomes ready within `time`.
     void set_timeout(Duration time) { timeout_ = time; }
-    // Chooses `none_ready` at once when nothing can go on.
+    /// Makes the select yield `none_ready` instead of waiting.
     void set_default() { has_default_ = true; }
 
+    /// Tries the cases. Returns true if the select was decided without waiting.
     bool await_ready();
+    /// Suspends the task until the select is decided.
     void await_suspend(std::coroutine_handle<> caller);
+    /// Returns the outcome. Throws `Cancelled` if the task was cancelled first.
     int await_resume() { return wait_ ? finish_wait() : chosen_; }
 
 private:
-    // Most find a case that is ready, and need none.
+    // The state of a blocked select. Most selects find a ready case and never create it.
     struct Wait : detail::Waiter {
         Wait();
 
@@ -71,10 +81,10 @@ private:
     static constexpr std::size_t few = 4;
     std::array<detail::ChannelOperation*, few> few_;
     std::unique_ptr<detail::ChannelOperation*[]> many_;
-    std::span<detail::ChannelOperation*> operations_; // one of the two
+    std::span<detail::ChannelOperation*> operations_; // views few_ or many_
     std::optional<Duration> timeout_;
     bool has_default_ = false;
-    int chosen_; // without a wait
+    int chosen_; // the outcome if there was no wait
     std::optional<Wait> wait_;
     std::source_location where_;
 };

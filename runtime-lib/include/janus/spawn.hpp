@@ -1,7 +1,6 @@
 #pragma once
-// Starting actors and speaking of oneself, from inside an actor or `main`: `spawn`, `self`,
-// `stop_self`, `sleep`, `yield`. A spawned actor belongs to no supervisor: when it crashes it is
-// dead. Its constructor runs at once, its `on_start` in its first turn.
+// Functions that start actors or act on the running actor: `spawn`, `self`, `stop_self`, `sleep`
+// and `yield`. Call them from an actor, a task or `main`; they panic on other threads.
 
 #include <coroutine>
 #include <exception>
@@ -29,7 +28,8 @@ public:
     Spawning& operator=(Spawning const&) = delete;
 
     Cell& cell() { return *cell_; }
-    // Takes the body over; null means that construction failed with the exception.
+    // Takes ownership of the body and schedules the actor. The body is null if its constructor
+    // threw `failure`.
     Address start(Body* body, std::exception_ptr failure);
 
 private:
@@ -59,25 +59,31 @@ void stop_running(ExitReason reason);
 
 } // namespace detail
 
+/// Starts an actor of class `T` and returns its `ActorRef`. The constructor runs at once, and
+/// `on_start` runs in the actor's first turn. The actor has no supervisor, so a crash ends it
+/// permanently. An exception from the constructor is a crash of the new actor.
 template <ActorClass T, class... Arguments> auto spawn(Arguments&&... arguments)
 {
     return detail::spawn_in<T>(detail::current_runtime(), std::forward<Arguments>(arguments)...);
 }
 
-// The running actor's own reference.
+/// Returns a reference to the running actor, whose class must be `T`. In a task, returns the actor
+/// that spawned the task.
 template <ActorClass T> ActorRef<typename actor_traits<T>::message> self()
 {
     return ActorRef<typename actor_traits<T>::message>(detail::own_address());
 }
 
-// Ends the running actor after the messages it already has.
+/// Stops the running actor after it has handled the messages that are already in its mailbox.
 inline void stop_self(ExitReason reason = {})
 {
     detail::stop_running(std::move(reason));
 }
 
+/// The awaitable that `sleep` returns.
 class [[nodiscard]] Sleeping : detail::Waiter {
 public:
+    /// Used by `sleep`.
     Sleeping(Duration time, std::source_location where)
         : Waiter{.ready = &Sleeping::is_ready,
                  .cancellable = true,
@@ -87,13 +93,16 @@ public:
     Sleeping(Sleeping const&) = delete;
     Sleeping& operator=(Sleeping const&) = delete;
 
+    /// Returns true if the duration is not positive.
     bool await_ready() const noexcept { return time_ <= Duration(); }
+    /// Arms the timer and suspends the caller.
     void await_suspend(std::coroutine_handle<> caller)
     {
         detail::Cell& cell = detail::current_cell();
         detail::arm(timer_, cell, detail::due_after(cell, time_));
         detail::suspend(cell, caller, *this);
     }
+    /// Throws `Cancelled` if the sleep was interrupted.
     void await_resume() const
     {
         if (time_ > Duration() && !is_ready(*this)) {
@@ -112,32 +121,37 @@ private:
     detail::Timer timer_;
 };
 
-// Suspends the running actor for at least that long.
+/// Returns an awaitable that suspends the caller for at least `time` without blocking its thread.
+/// It throws `Cancelled` if the caller is cancelled first.
 inline Sleeping sleep(Duration time, std::source_location where = std::source_location::current())
 {
     return Sleeping(time, where);
 }
 
+/// The awaitable that `yield` returns.
 class [[nodiscard]] Yielding : detail::Waiter {
 public:
     Yielding() : Waiter{&Yielding::is_ready} {}
     Yielding(Yielding const&) = delete;
     Yielding& operator=(Yielding const&) = delete;
 
+    /// Returns false, because yielding always suspends.
     bool await_ready() const noexcept { return false; }
+    /// Ends the caller's turn and puts it at the back of the run queue.
     void await_suspend(std::coroutine_handle<> caller)
     {
         detail::Cell& cell = detail::current_cell();
         detail::end_turn_soon(cell);
         detail::suspend(cell, caller, *this);
     }
+    /// Does nothing.
     void await_resume() const noexcept {}
 
 private:
     static bool is_ready(Waiter const&) noexcept { return true; }
 };
 
-// Lets the other ready actors of this worker run first.
+/// Returns an awaitable that lets the other ready actors of this worker run first.
 inline Yielding yield()
 {
     return Yielding();

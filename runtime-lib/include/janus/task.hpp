@@ -1,7 +1,5 @@
 #pragma once
-// Task<T>: a call that can suspend; a function that returns one suspends, nothing else does. It
-// starts when it is awaited and runs on the awaiting actor's turn. An exception it ends with is
-// thrown again where it is awaited. A task belongs to one actor; no other thread may touch it.
+// Task, the coroutine type of functions that can suspend.
 
 #include <coroutine>
 #include <exception>
@@ -20,8 +18,8 @@ template <class T = void> class Task;
 
 namespace detail {
 
-// Lets the turn go on with the caller. No symmetric transfer: g++ makes a real call of it in
-// unoptimised builds, and the stack would grow with every completion.
+// Makes the turn resume `caller` next. This avoids symmetric transfer, which g++ compiles to a real
+// call in unoptimised builds, so that the stack would grow with every completed task.
 void continue_with(std::coroutine_handle<> caller) noexcept;
 
 struct TaskPromiseBase : Pooled {
@@ -54,7 +52,8 @@ template <class T> struct TaskPromise : TaskPromiseBase {
     Option<T> value;
 
     Task<T> get_return_object();
-    // By value: a result made from an error notes the place of the `co_return`.
+    // The parameter is taken by value so that a Result built from an error records the source
+    // location of the `co_return`.
     void return_value(T result) { value.emplace(std::move(result)); }
     T take() { return std::move(*value); }
 };
@@ -67,7 +66,8 @@ template <> struct TaskPromise<void> : TaskPromiseBase {
 
 template <class T, class Other> Task<T> without_value(Task<Other> task);
 
-// Of a function that cannot fail, where one is wanted that may.
+// True if a task that yields `Other` can serve as a task that yields `T`. This lets a function that
+// cannot fail be used where one that returns a Result is expected.
 template <class T, class Other>
 concept WidensResult =
     !Nothing<T> && !Nothing<Other> && !std::is_same_v<T, Other> && std::is_convertible_v<Other, T>;
@@ -76,21 +76,32 @@ template <class T, class Other> Task<T> converted(Task<Other> task);
 
 } // namespace detail
 
+/// Represents a call that can suspend and that finally yields a `T`.
+///
+/// The call starts when the task is awaited, and runs in the turns of the awaiting actor. If it
+/// ends with an exception, awaiting the task rethrows the exception. A task belongs to one actor,
+/// and no other thread may touch it.
 template <class T> class [[nodiscard]] Task {
 public:
+    /// The promise type that C++ coroutines require.
     using promise_type = detail::TaskPromise<T>;
+    /// The type of the result.
     using value_type = T;
 
-    // Done already.
+    /// Creates a `Task<void>` that is already complete.
     Task() noexcept requires std::is_void_v<T> {}
-    // A generic function's `R` is a Unit where nothing is given.
+    /// Converts between `Task<void>` and `Task<Unit>`. Generic code uses `Unit` for an absent
+    /// result.
     template <class Other>
         requires(detail::OtherNothing<T, Other>)
     Task(Task<Other> task) : Task(detail::without_value<T>(std::move(task))) {}
+    /// Wraps a task whose result converts to `T`.
     template <class Other>
         requires(detail::WidensResult<T, Other>)
     Task(Task<Other> task) : Task(detail::converted<T>(std::move(task))) {}
+    /// Takes over the other task's coroutine.
     Task(Task&& other) noexcept : handle_(std::exchange(other.handle_, {})) {}
+    /// Swaps coroutines with the other task.
     Task& operator=(Task&& other) noexcept
     {
         std::swap(handle_, other.handle_);
@@ -103,8 +114,9 @@ public:
         }
     }
 
+    /// Returns whether the task is complete.
     bool await_ready() const noexcept { return !handle_ || handle_.done(); }
-    // Runs the task here; the caller suspends only if the task did.
+    /// Starts the task on this thread. The caller suspends only if the task suspends.
     bool await_suspend(std::coroutine_handle<> caller)
     {
         handle_.resume();
@@ -114,6 +126,7 @@ public:
         handle_.promise().caller = caller;
         return true;
     }
+    /// Returns the result, or rethrows the task's exception.
     T await_resume()
     {
         if constexpr (std::is_void_v<T>) {

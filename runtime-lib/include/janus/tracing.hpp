@@ -1,8 +1,5 @@
 #pragma once
-// Tracer: is told of what the actors and supervisors of a system do, one event at a time, in the
-// order it happens to each of them. Given to a system as one of its seams; without one nothing is
-// collected. Called on the thread and within the turn of the actor concerned, so it must be quick,
-// must not throw, and must not wait. The texts of an event are valid during the call only.
+// Tracing of what the actors and supervisors of a system do.
 
 #include <cstdint>
 #include <string>
@@ -13,45 +10,52 @@
 
 namespace janus {
 
+/// One event in the life of an actor or supervisor. Its strings and its `reason` are valid only
+/// during the call of `Tracer::event`.
 struct TraceEvent {
+    /// What happened.
     enum class Kind : std::uint8_t {
-        // Of a supervisor and one of its children.
-        supervisor_begins,  // makes its children
-        supervisor_started, // all have started
-        child_starting,     // is told to start
-        child_started,      // its on_start has returned
-        child_stopping,     // is told to stop
-        child_killed,       // took too long, or is to be killed at once
-        child_ended,        // with `reason`
-        restart_planned,    // after `delay` milliseconds, as the `row`-th in a row
-        child_ordered,      // stop_child was called
-        stop_ordered,       // the supervisor was told to stop
-        gave_up,            // the supervisor ends because of `text`
-        supervisor_ended,   // with `reason`
-        // Of any actor.
-        message, // takes one; `text` is its type and case
-        crashed, // `text` is the line of the crash report
-        ended    // one incarnation, with `reason`
+        // These events concern a supervisor and, where they name one, its child.
+        supervisor_begins,  ///< The supervisor creates its children.
+        supervisor_started, ///< All children have started.
+        child_starting,     ///< The child is told to start.
+        child_started,      ///< The child's `on_start` has returned.
+        child_stopping,     ///< The child is told to stop.
+        child_killed,       ///< The child is killed, possibly after a timeout.
+        child_ended,        ///< The child has ended with `reason`.
+        restart_planned,    ///< The child will be restarted; see `delay` and `row`.
+        child_ordered,      ///< `stop_child` was called.
+        stop_ordered,       ///< The supervisor was told to stop.
+        gave_up,            ///< The supervisor gives up, and `text` explains why.
+        supervisor_ended,   ///< The supervisor has ended with `reason`.
+        // These events concern any actor.
+        message, ///< The actor takes a message, whose type and case are in `text`.
+        crashed, ///< The actor has crashed, and `text` is the crash report.
+        ended    ///< An incarnation has ended with `reason`.
     };
 
-    Kind kind = Kind::message;
-    std::int64_t milliseconds = 0; // since the start of the system
-    Pid actor;                     // the actor or supervisor itself
-    std::string_view name;         // of its class
-    Pid child;
-    std::string_view id; // of the child
-    ExitReason const* reason = nullptr;
-    std::int64_t delay = 0;
-    std::int64_t row = 0;
-    std::string_view text;
+    Kind kind = Kind::message;          ///< What happened.
+    std::int64_t milliseconds = 0;      ///< The time since the system started.
+    Pid actor;                          ///< The actor or supervisor concerned.
+    std::string_view name;              ///< The name of that actor's class.
+    Pid child;                          ///< The supervisor's child, if any.
+    std::string_view id;                ///< The id of that child.
+    ExitReason const* reason = nullptr; ///< The exit reason, or null.
+    std::int64_t delay = 0;             ///< Milliseconds until the planned restart.
+    std::int64_t row = 0;               ///< The number of consecutive restarts, including this one.
+    std::string_view text;              ///< Details, which depend on `kind`.
 };
 
-// One line: `   1.250 s  Shop <3> restart_planned Till <5> after 50 ms`.
+/// Formats an event as one line, such as `1.250 s  Shop <3> has started till <5>`.
 std::string to_line(TraceEvent const& event);
 
+/// Receives trace events, which arrive in order for each actor. Pass a tracer in `Seams`; a system
+/// without one collects nothing.
 class Tracer {
 public:
     virtual ~Tracer() = default;
+    /// Handles one event. It is called within the turn of the actor concerned, on any worker
+    /// thread, so it must be quick and must not block.
     virtual void event(TraceEvent const& event) noexcept = 0;
 };
 
