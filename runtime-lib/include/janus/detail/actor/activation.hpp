@@ -1,6 +1,6 @@
 #pragma once
-// Activation: an actor that can sleep, as its turn sees it: a grain. It decides when the actor
-// wakes, waits for its state to be stored, and sleeps again. Only in the turns of its own cell.
+// Activation is the interface through which a turn drives a grain. It decides when the grain
+// activates, waits for a commit, and deactivates. Use it only in the turns of the grain's cell.
 
 #include <cstdint>
 #include <exception>
@@ -13,45 +13,47 @@ namespace janus::detail {
 
 class Activation {
 public:
-    // The turn's next step.
+    // What the turn must do next.
     enum class Step : std::uint8_t {
         proceed,
-        wait,             // until it is woken
-        wait_for_message, // or that
+        wait,             // park until the cell is woken
+        wait_for_message, // park until the cell is woken or a message arrives
         failed,
         fire_reminder,
         hibernate,
         sleep
     };
     enum class Wait : std::uint8_t {
-        message,     // for the next one
-        interleaved, // the same in the middle of another message, which goes on then
+        message,     // the grain waits for its next message
+        interleaved, // an interleaved message is done, and the interrupted one resumes
         other
     };
 
-    // It is asleep. `proceed`: it has a reason to wake up, and now has a body; `wait`: it cannot
-    // yet.
+    // Called while the grain is inactive. Returns `proceed` if the grain is activating and now has
+    // a body, and `wait` if it cannot activate yet.
     virtual Step try_activate() = 0;
-    // Asleep, and nothing here is worth keeping: true if the cell was given back and this object is
-    // gone. Neither may be touched then.
+    // Tries to release the cell of an inactive grain. If it returns true, the cell and this object
+    // are gone and must not be touched.
     virtual bool try_release() = 0;
-    // The same after `hibernate`, though it stays awake.
+    // Called after the step `hibernate`. Tries to release the cell like `try_release`, but the
+    // grain stays logically active.
     virtual bool hibernate() = 0;
-    // The actor is about to wait. Starts and awaits commits, and lets held effects out.
+    // Called before the grain waits. Starts and awaits commits, and releases held effects.
     virtual Step before_wait(Wait wait) = 0;
-    // What earlier turns have changed is not stored yet; the actor is woken when it is.
+    // Returns whether changes of earlier turns are still uncommitted. If so, the cell is woken
+    // after their commit.
     virtual bool has_unstored_turns() const noexcept = 0;
-    // After `failed`.
+    // Returns the error after the step `failed`.
     virtual std::exception_ptr failure() const = 0;
     /// After the step `fire_reminder`, returns the hook to run before the next message.
     virtual Behaviour fire_reminder() = 0;
-    // A message is handled in the middle of another one; what is said about changes then is about
-    // that one only.
+    // These bracket a message that is handled in the middle of another message. In between, change
+    // tracking covers only the inner message. Pass the result of the first to the second.
     virtual bool begin_interleaved() noexcept = 0;
     virtual void end_interleaved(bool untouched) noexcept = 0;
-    // The incarnation is over; the identity sleeps.
+    // Called when the incarnation has ended. The grain is inactive afterwards.
     virtual void ended(Phase phase, ExitReason const& reason) = 0;
-    // Messages and answers of a turn are held back here until its commit.
+    // Returns the buffer that holds a turn's messages and replies back until its commit.
     virtual EffectBuffer* effects() = 0;
 
 protected:

@@ -1,5 +1,5 @@
 #pragma once
-// ActorBody<T>: the Body of an actor whose class is T. It calls the hooks that the class has.
+// ActorBody<T> is the Body of an actor of class T. It calls whichever hooks the class defines.
 
 #include <string_view>
 #include <type_traits>
@@ -19,7 +19,8 @@
 
 namespace janus::detail {
 
-// From its next turn on the cell takes turns with `main` and all others that share variables.
+// Puts the cell, from its next turn on, on the strand of `main` and all other users of module-level
+// variables.
 void share_variables(Cell& cell);
 
 inline Cell& cell_of_kind(Cell& cell, ActorKind const& kind)
@@ -31,7 +32,7 @@ inline Cell& cell_of_kind(Cell& cell, ActorKind const& kind)
     return cell;
 }
 
-// Runs a hook that suspends to its end.
+// Wraps a suspending hook in a coroutine that the turn can run.
 Behaviour run_hook(Task<> hook);
 
 // Calls `hook`, which returns void or a task.

@@ -1,6 +1,6 @@
 #pragma once
-// Cancellable: what may be told to give up, by itself or with the group that it belongs to: a task,
-// a nursery. Asked before each wait, so the answer takes no call. Any thread.
+// Cancellable is the cancellation flag of a task or nursery. A task also counts as cancelled when
+// its group is. The check is inline because it runs before every wait. Any thread may use it.
 
 #include <atomic>
 
@@ -22,7 +22,8 @@ protected:
     ~Cancellable() = default;
 
     std::atomic<bool> cancelled_{false};
-    Cancellable const* part_of_ = nullptr; // set before others know of this one; outlives it
+    // The group, which is set before this object is shared and outlives it
+    Cancellable const* part_of_ = nullptr;
 };
 
 } // namespace janus::detail

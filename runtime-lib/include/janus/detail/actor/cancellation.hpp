@@ -1,7 +1,7 @@
 #pragma once
-// Cancellation: how a task, or `main`, is told to give up. It notices where it waits: an ask
-// answers AskError::Cancelled, everything else throws `Cancelled`, which runs the `defer`s on its
-// way. What waits inside a `defer` is not disturbed. Asked about by the running task itself.
+// Cooperative cancellation of a task or `main`. The task notices cancellation at its next wait: an
+// ask fails with AskError::Cancelled, and any other wait throws `Cancelled`, which runs the `defer`
+// blocks as it unwinds. Waits inside a `defer` are not interrupted.
 
 #include <source_location>
 
@@ -19,13 +19,14 @@ namespace detail {
 
 bool looks_cancelled(Cell const& cell) noexcept;
 
-// The running task was told to give up. Only on the cell's own turn.
+// Returns whether the running task was cancelled. Call it only in the cell's turn.
 inline bool must_cancel(Cell const& cell) noexcept
 {
     return cell.cold_state != nullptr && looks_cancelled(cell);
 }
 
-// True if what would be awaited may be tried at once, without ending the turn's step.
+// Returns whether an awaited operation may complete without suspending. Each call uses up one
+// message of the turn's budget.
 inline bool may_continue(Cell& cell) noexcept
 {
     return spend_message(cell) && cell.signals.load(std::memory_order_relaxed) == nullptr &&
@@ -34,7 +35,7 @@ inline bool may_continue(Cell& cell) noexcept
 
 } // namespace detail
 
-// While one lives, the running task does not notice that it was cancelled: it is cleaning up.
+// Hides cancellation from the running task while it exists, so that clean-up code can wait.
 class Shield {
 public:
     Shield();

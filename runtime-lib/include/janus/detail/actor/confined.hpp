@@ -1,7 +1,7 @@
 #pragma once
-// confined(f): a function that uses variables which other code changes too, and that somebody may
-// keep. It runs only where it was made: in that actor, task or `main`, or in a task that takes
-// turns with it. Called elsewhere it panics. Copies and their end are safe on any thread.
+// confined(f) wraps a closure that shares mutable variables with its creator and may escape. The
+// closure runs only in the actor, task or `main` that created it, or in a task on the same strand,
+// and panics elsewhere. Any thread may copy or destroy it.
 
 #include <functional>
 #include <memory>
@@ -15,16 +15,16 @@ namespace janus {
 
 namespace detail {
 
-// The strand of the code that runs now.
+// Remembers the strand on which it was constructed.
 class Home {
 public:
     /// With `is_actor`, the home is also limited to the present incarnation of the running actor.
     explicit Home(bool is_actor);
-    // Panics if the code that runs now is not among them.
+    // Panics unless the caller runs in this home.
     void check(std::source_location where) const;
 
 private:
-    StrandRef strand_;                        // none: of the module, before anything ran
+    StrandRef strand_;                        // empty if created during module initialisation
     std::shared_ptr<void const> incarnation_; // null unless the home is an actor
 };
 

@@ -1,7 +1,7 @@
 #pragma once
-// InnerReceive<M>: takes one message in the middle of a handler, a hook or a function of an actor.
-// It lives as long as that message is handled; then the acknowledgement of the inner message is
-// completed and the outer one goes on. Only on the actor's own turn.
+// InnerReceive<M> receives one message in the middle of an actor's handler, hook or function. It
+// lives while the inner message is handled. Its destructor acknowledges the inner message and makes
+// the outer message current again. Use it only in the actor's turn.
 
 #include <cstdint>
 #include <exception>
@@ -16,7 +16,8 @@ namespace janus {
 
 namespace detail {
 
-// The handling of the inner message is over; `failed`: by an exception.
+// Finishes the inner message and restores the outer request. `failed` means that an exception ended
+// the inner handler.
 void end_inner_message(Cell& cell, std::uintptr_t outer_request, bool failed) noexcept;
 
 } // namespace detail
@@ -35,7 +36,7 @@ public:
     }
 
     typename Mailbox<M>::Receive message() { return typename Mailbox<M>::Receive(cell_); }
-    // Nothing, if none comes in that time.
+    // Yields `none` if no message arrives within `time`.
     typename Mailbox<M>::ReceiveFor message_for(Duration time)
     {
         return typename Mailbox<M>::ReceiveFor(cell_, time);
@@ -47,7 +48,7 @@ private:
     int exceptions_;
 };
 
-// Of the message that is being handled.
+// Returns the acknowledgement of the message that is being handled.
 inline Reply<void> current_acknowledgement()
 {
     return Reply<void>::adopt(detail::share_acknowledgement(detail::current_cell()));

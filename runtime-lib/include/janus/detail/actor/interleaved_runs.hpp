@@ -1,6 +1,6 @@
 #pragma once
-// InterleavedRuns: the ends of the mailbox that further runs of an actor's behaviour read from,
-// one for each message it handles while another one waits. Empty for actors that do not do that.
+// InterleavedRuns holds one extra Mailbox object for each message that an actor handles while
+// another message waits. It is empty for actors without `@reentrant` messages.
 
 #include <memory>
 #include <vector>

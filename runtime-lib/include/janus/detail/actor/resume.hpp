@@ -1,8 +1,7 @@
 #pragma once
-// resume_after<E…>(handling): lets a message fail without ending its actor (`@resume(E)` at an
-// arm). If an error of one of the types escapes, the message is dropped, who asked is answered with
-// the error, and the state stays as it is; nothing is counted against the actor. Anything else goes
-// on. Only where a message is handled.
+// resume_after<E...>(handling) implements `@resume(E)` on a receive arm. If an error of a listed
+// type escapes, the message is dropped and its caller gets the error. The actor keeps its state,
+// and no crash is counted. Other exceptions propagate. Use it only in a message handler.
 
 #include <algorithm>
 #include <concepts>
@@ -61,7 +60,7 @@ template <class... Errors, std::invocable Handling> void resume_after(Handling h
 template <class... Errors> Task<> resume_after(Task<> handling)
 {
     try {
-        // The arm's variables go while the error is on its way, as those of a plain arm do.
+        // Owning the task here destroys the arm's variables during unwinding, as in a plain arm.
         Task<> own = std::move(handling);
         co_await own;
     } catch (Cancelled const&) {

@@ -1,8 +1,9 @@
 #pragma once
-// Memory for coroutine frames, envelopes and actor bodies. Blocks come from a free list of the
-// calling thread, in classes of 32 bytes up to 1 KiB; larger ones from operator new. A block may be
-// freed on any thread. Memory of the classes is never given back, so that a reader that lost a race
-// still reads memory. Under sanitizers every block is operator new's, so that they see its life.
+// The allocator for coroutine frames, envelopes and actor bodies. Blocks of up to 1 KiB come from
+// per-thread free lists in size classes of 32 bytes, and larger blocks from operator new. Any
+// thread may free a block. Pooled memory is never returned to the system, so that a reader that
+// loses a race still reads mapped memory. Sanitizer builds use operator new for every block, so
+// that the sanitizer can track its lifetime.
 
 #include <cstddef>
 #include <new>
@@ -29,17 +30,17 @@ inline constexpr std::size_t largest_block = block_class_size * block_class_coun
 /// The alignment of every block, and therefore the largest that a local variable of a coroutine or
 /// a message may need. Compilers do not tell an allocator how a frame must be aligned.
 inline constexpr std::size_t block_alignment = 16;
-// Large blocks come from operator new. Of the types of Janus, i128 needs the most.
+// Large blocks come from operator new. i128 has the strictest alignment of the Janus types.
 static_assert(__STDCPP_DEFAULT_NEW_ALIGNMENT__ >= block_alignment);
 static_assert(block_class_size % block_alignment == 0 && alignof(i128) <= block_alignment);
 
-// A block of `(index + 1) * block_class_size` bytes.
+// Allocates a block of `(index + 1) * block_class_size` bytes.
 void* allocate_small(std::size_t index);
 void free_small(void* block, std::size_t index) noexcept;
 void* allocate_large(std::size_t size);
 void free_large(void* block) noexcept;
 
-// Throws std::bad_alloc. The class is chosen here, where the size is known.
+// Throws std::bad_alloc. It is inline so that the size class is computed at compile time.
 inline void* allocate_block(std::size_t size)
 {
     if (JANUS_SANITIZED || size > largest_block || size == 0) {
@@ -57,7 +58,7 @@ inline void free_block(void* block, std::size_t size) noexcept
     }
 }
 
-// A base that takes objects of a class from the pool.
+// A base class that makes `new` and `delete` use the pool.
 struct Pooled {
     static void* operator new(std::size_t size) { return allocate_block(size); }
     static void operator delete(void* block, std::size_t size) noexcept { free_block(block, size); }

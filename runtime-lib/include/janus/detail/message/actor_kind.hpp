@@ -1,6 +1,6 @@
 #pragma once
-// ActorKind: what is the same for all actors of a class, in one constant that a cell points to.
-// Other threads look at it while the actor runs, comes or goes. Any thread.
+// ActorKind holds what all actors of one class have in common. It is a constant, so other threads
+// can safely read it through a cell while the actor starts, runs or ends.
 
 #include <cstdint>
 #include <span>
@@ -19,19 +19,19 @@
 namespace janus::detail {
 
 struct ActorKind {
-    // The stored name; empty before the actor is constructed.
+    // The name from actor_traits. It is empty until the actor is constructed.
     std::string_view name;
     MailboxLimits limits;
-    std::uint16_t iterations = iterations_of(default_reductions); // of loops, in one turn
-    bool has_own_iteration_limit = false;                         // by `@reductions`
-    // The name of the message with the number in `Cell::handled`; null if it has none.
+    std::uint16_t iterations = iterations_of(default_reductions); // loop iterations per turn
+    bool has_own_iteration_limit = false;                         // set by `@reductions`
+    // Returns the name of the message with the number in `Cell::handled`. May be null.
     std::string (*message_name)(std::uint8_t number) = nullptr;
-    // `PeerMsg.Get`: messages that may be handled while another one waits (`@reentrant`).
+    // The `@reentrant` messages, such as `PeerMsg.Get`, which may be handled while another waits.
     std::span<std::string_view const> reentrant = {};
     Pledge pledge = {};
-    // Its code uses module-level variables: it takes turns with all others that do.
+    // The class uses module-level variables, so it runs on one strand with their other users.
     bool shares_variables = false;
-    Protocols (*protocols)() = nullptr; // the messages it takes
+    Protocols (*protocols)() = nullptr; // lists the message types that the actor accepts
 };
 
 inline constexpr ActorKind unknown_kind{};

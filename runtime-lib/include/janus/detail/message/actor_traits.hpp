@@ -1,7 +1,7 @@
 #pragma once
-// actor_traits<T>: what the runtime must know of an actor, grain or supervisor class beside its
-// members. Generated code specialises it: `message`, `name`, and what the annotations say. The last
-// part of the name is what logs show. Compile-time only.
+// actor_traits<T> describes an actor, grain or supervisor class to the runtime at compile time.
+// Generated code specialises it with `message`, `name` and the values of the class's annotations.
+// Logs show the last part of the name.
 
 #include <concepts>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #pragma once
-// Address: a cell and the generation of the actor that lives in it. Small, copyable, and harmless
-// when stale. Posting through it is possible from any thread.
+// An Address is a cell together with the generation of the actor in it. It is small, copyable and
+// safe to use when stale. Any thread may post to an address.
 
 #include <cstdint>
 
@@ -11,15 +11,15 @@
 
 namespace janus::detail {
 
-// Set in the generation of a grain's cell; the rest of it is the grain's own and stays the same
-// whatever cell it has. So a reference is good for ever, though a sleeping grain gives its cell
-// back.
+// This bit is set in the generation of a grain. The other bits identify the grain and are the same
+// in every cell that it occupies. A reference therefore stays valid even though an inactive grain
+// releases its cell.
 inline constexpr std::uint32_t grain_generation = 0x8000'0000;
 
 struct Address {
     Cell* cell = nullptr;
     std::uint32_t generation = 0;
-    std::uint32_t number = 0; // the Pid's
+    std::uint32_t number = 0; // the number of the Pid
 
     bool is_grain() const noexcept { return (generation & grain_generation) != 0; }
     friend bool operator==(Address a, Address b) noexcept
@@ -35,22 +35,23 @@ inline Address address_of(Cell const& cell) noexcept
                    cell.number.load(std::memory_order_relaxed)};
 }
 
-// `full` was not taken; `overfull` was, though there is no room.
+// `full` means that the message was refused, and `overfull` that it was accepted beyond the limit.
 enum class Delivery : std::uint8_t { delivered, dead, full, overfull };
 
-// Puts the message in; whether it may exceed the limits is the mailbox's policy. An undelivered one
-// becomes a dead letter.
+// Delivers the message. The mailbox's policy decides whether it may exceed the limits. A message
+// that is not delivered becomes a dead letter.
 Delivery post(Address to, Envelope* envelope) noexcept;
-// The same from a Janus `send`: the sender pauses before its next message if the target is full.
+// Implements `send`. Like `post`, but if the target is full, the sender pauses before it handles
+// its next message.
 void post_from_turn(Address to, Envelope* envelope) noexcept;
-// Refuses when the mailbox is full; the message is then dropped.
+// Like `post`, but drops the message if the mailbox is full.
 Delivery post_if_capacity(Address to, Envelope* envelope) noexcept;
-// A request: its slot is answered at once when the message cannot be delivered.
+// Delivers a request. If that is impossible, the slot fails with the reason at once.
 void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept;
 
 bool is_alive(Address address) noexcept;
-// The cell that the grain has now, a new one if it has none. Nobody for other actors, and for a
-// message also while the grain is being stopped.
+// Returns the grain's current address, and allocates a cell if the grain has none. The result is
+// empty for other actors and, with `for_message`, while the grain is being stopped.
 Address present_address(Address grain, bool for_message = false) noexcept;
 Pid pid_of(Address address) noexcept;
 void request_stop(Address address, ExitReason reason) noexcept;

@@ -1,8 +1,7 @@
 #pragma once
-// Asking<T>: a request under way. Awaiting it yields the answer, or AskError::Timeout when the
-// deadline passes first, or Cancelled when the one that asks is told to give up. It belongs to the
-// actor that asked. If it dies unanswered nobody wants the answer: the request is dropped when it
-// has not been begun, and what its handler asks others is cancelled.
+// Asking<T> is a pending request, which belongs to the actor that asked. Awaiting it yields the
+// reply, AskError::Timeout if the deadline passes first, or Cancelled if the caller is cancelled.
+// Destroying it before the reply arrives abandons the request; see `abandon`.
 
 #include <coroutine>
 #include <cstdint>
@@ -20,8 +19,8 @@ namespace janus {
 
 namespace detail {
 
-// The instant at which a request made now, by this cell, must be answered: the smaller of its own
-// time-out and the deadline of the request the cell is handling.
+// Returns the deadline of a request that this cell makes now. It is the earlier of `timeout` from
+// now and the deadline of the request that the cell is handling.
 std::int64_t request_deadline(Cell const& cell, Duration timeout) noexcept;
 
 /// Tries to leave the timer of an ask unarmed, because most asks get their reply long before a
@@ -44,7 +43,7 @@ template <class T> ReplySlotOf<T>* open_slot(Cell& waiter, Duration timeout)
 
 namespace detail {
 
-// The waiting end of a request made by a thread that is no actor.
+// Owns the waiting end of a request from a thread that runs no actor.
 template <class T> struct SlotOwner {
     ReplySlotOf<T>* slot = new ReplySlotOf<T>;
 
@@ -66,8 +65,8 @@ template <class T> struct SlotOwner {
 
 template <class T> class [[nodiscard]] Asking : detail::Waiter {
 public:
-    // Takes over the waiting end. The answer to a request is wanted only here, that of a `Reply`
-    // also later.
+    // Takes over the waiting end. With `is_request`, this is the only wait for the reply. Otherwise
+    // the slot belongs to a `Reply`, which may be waited for again.
     Asking(detail::ReplySlotOf<T>* slot, std::int64_t deadline, bool is_request)
         : Waiter{.ready = &Asking::is_ready,
                  .cancellable = true,
@@ -94,7 +93,7 @@ public:
         if (slot_->has_reply()) {
             if constexpr (std::is_copy_constructible_v<Result<T>>) {
                 if (!is_request_) {
-                    return *slot_->result; // somebody may wait for it once more
+                    return *slot_->result; // copied, because the `Reply` may be waited for again
                 }
             }
             return std::move(*slot_->result);
@@ -126,8 +125,8 @@ private:
         }
     }
 
-    // The cell is about to park, so something must wake it by the deadline. The worker's promise
-    // to do so is good for one wake-up only.
+    // The cell is about to park, so something must wake it by the deadline. Deferring the timer to
+    // the worker covers only one wake-up.
     void ensure_wake_up() const noexcept
     {
         if (timer_state_ == TimerState::unset && detail::defer_timer(*slot_, deadline_)) {

@@ -1,7 +1,7 @@
 #pragma once
-// Behaviour: the coroutine an actor is. Generated `run` functions return it; the runtime starts,
-// resumes and destroys it, always on one thread at a time. An exception that leaves it is the
-// actor's crash.
+// Behaviour is the top-level coroutine of an actor, which generated `run` functions return. The
+// runtime starts, resumes and destroys it on one thread at a time. An exception that escapes from
+// it crashes the actor.
 
 #include <coroutine>
 #include <exception>

@@ -1,6 +1,6 @@
 #pragma once
-// Body: one incarnation of an actor: its object, mailbox end and hooks, behind one interface for
-// the turn that runs it. A restart replaces the body and keeps the cell.
+// A Body is one incarnation of an actor: its object, its Mailbox and its hooks, behind the
+// interface that the turn uses. A restart replaces the body and keeps the cell.
 
 #include <string_view>
 
@@ -16,18 +16,18 @@ class Body : public Pooled {
 public:
     virtual ~Body() = default;
 
-    // The stored name, from actor_traits.
+    // Returns the name from actor_traits.
     virtual std::string_view name() const noexcept = 0;
     virtual Behaviour run() = 0;
-    // Hooks: an empty behaviour when there is nothing (more) to run.
+    // Each hook returns an empty behaviour if it is absent or has already run to completion.
     virtual Behaviour on_start() { return {}; }
     virtual Behaviour on_stop(ExitReason const&) { return {}; }
     virtual Behaviour on_down(Pid, ExitReason const&) { return {}; }
     virtual void on_crash(Error const&) {}
-    // One more run, for the message that is first in the queue, and its end.
+    // These start and end an additional run of the behaviour for the first queued message.
     virtual Behaviour run_interleaved() { return {}; }
     virtual void end_interleaved() noexcept {}
-    // Handles signals itself instead of running a coroutine (supervisors).
+    // Returns true for a body, such as a supervisor, that handles signals and runs no coroutine.
     virtual bool handles_signals() const noexcept { return false; }
 };
 

@@ -1,7 +1,7 @@
 #pragma once
-// Envelope: a message on its way. The payload follows the header in the same pooled block; its
-// operations are known by a pointer, so one mailbox can hold messages of several protocols and a
-// sender needs to know only the protocol it speaks.
+// An Envelope carries one message. The payload follows the header in the same pooled block. The
+// header points to the payload's operations, so one mailbox can hold messages of several protocols
+// and a sender needs to know only its own.
 
 #include <atomic>
 #include <cstddef>
@@ -28,28 +28,28 @@ struct ReplySlot;
 // One constant per payload type; its address is the type's identity.
 struct PayloadOperations {
     void (*destroy)(void* payload) noexcept;
-    std::uint32_t offset; // of the payload in the block
+    std::uint32_t offset; // of the payload within the block
     std::uint32_t size;
     std::string_view type_name;
     std::string_view (*case_name)(void const* payload) noexcept;
-    WireMessage const* wire = nullptr; // null: stays on its node
+    WireMessage const* wire = nullptr; // null if the message cannot leave its node
 };
 
-// Members without a value here get it when the envelope is sent: before the sender's one atomic
-// step, the processor waits for everything written so far.
+// Members without an initialiser are set when the envelope is sent. Writing them twice would cost
+// time, because the sender's atomic operation waits for all earlier writes.
 struct Envelope {
     Envelope* next;
     PayloadOperations const* operations;
-    // The request's slot, of which the envelope holds a share. The lowest bit tells that the
-    // mailbox answers it (an acknowledgement); the share is then one of the sending copies. The
-    // bit above tells that it goes to an actor that waits for its outcome, see Interleaved. Of a
-    // message that is being handled: see InPlace.
+    // The request's slot, which the envelope co-owns, or 0. Bit 0 means that the mailbox sends the
+    // reply (an acknowledgement), and that the envelope counts as a sending copy. Bit 1 means that
+    // the receiver is waiting for this request's outcome; see actor/interleaved.hpp. While the
+    // message is handled in place, the field holds an InPlace value instead.
     std::uintptr_t slot = 0;
-    Level level; // of `inbox` up to this one; atomic, see `inbox_level`
+    Level level; // of the inbox up to this envelope; accessed atomically, see `inbox_level`
     std::uint32_t generation;
     std::uint32_t weight = 0;
-    // An envelope further on than `next`, perhaps gone by now. It is only prefetched: who walks a
-    // long queue would wait for one after the other (Luk and Mowry's jump pointers, 1996).
+    // Points further along the list than `next`, and may dangle. It is only prefetched, so that
+    // walking a long queue does not stall on every envelope (jump pointers; Luk and Mowry, 1996).
     Envelope* ahead;
 
     explicit Envelope(PayloadOperations const& payload) : operations(&payload) {}
@@ -64,8 +64,8 @@ inline ReplySlot* request_slot(std::uintptr_t slot) noexcept
 
 inline constexpr std::uintptr_t interleaves = 2;
 
-// A message that is alone in its inbox may stay there while it is handled, so that taking it costs
-// no exchange with its senders. Its block must then outlast the message.
+// A message that is alone in the inbox may stay there while it is handled, which saves an atomic
+// exchange with the senders. Its block must then outlive the message.
 enum InPlace : std::uintptr_t {
     is_open = 4,  // being handled
     is_spent = 8, // handled, its payload is destroyed
@@ -100,7 +100,7 @@ template <class M> std::string_view name_of_case(void const* payload) noexcept
 template <class M> constexpr std::string_view name_of_type()
 {
     if constexpr (HasTypeInfo<M>) {
-        // Without the module.
+        // Strip the module prefix.
         std::string_view const name = type_info<M>::name;
         return name.substr(name.rfind('.') + 1);
     } else {
@@ -108,7 +108,7 @@ template <class M> constexpr std::string_view name_of_type()
     }
 }
 
-// Of actors without a protocol, which take numbers.
+// The wire format for actors without a protocol, which accept integers.
 extern WireMessage const number_message;
 
 template <class M> constexpr WireMessage const* wire_of_type()
@@ -131,7 +131,7 @@ inline constexpr PayloadOperations payload_operations{
     &name_of_case<M>,
     wire_of_type<M>()};
 
-// A whole message, or one case of it.
+// True if P is a whole message of type M, or one case of M.
 template <class P, class M>
 concept PayloadFor = std::is_same_v<std::remove_cvref_t<P>, M> ||
     CaseOf<std::remove_cvref_t<P>, M> ||(!Sum<M> && std::is_convertible_v<P&&, M>);
@@ -153,7 +153,7 @@ template <class M, class P> Envelope* make_envelope(P&& content)
     return envelope;
 }
 
-// Gives the block back; the payload has been destroyed.
+// Frees the block. The payload must already be destroyed.
 inline void free_envelope(Envelope* envelope) noexcept
 {
     std::size_t const size = envelope->operations->offset + envelope->operations->size;
@@ -161,7 +161,8 @@ inline void free_envelope(Envelope* envelope) noexcept
     free_block(envelope, size);
 }
 
-// After the message, where its type is known. One that still lies in its inbox is freed there.
+// Frees the envelope of a handled message of a known type. An envelope that is still in the inbox
+// is only marked, and freed when it is removed.
 template <class M> void free_opened(Envelope* envelope) noexcept
 {
     if (envelope->slot != 0) {

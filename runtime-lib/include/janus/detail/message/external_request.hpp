@@ -18,7 +18,7 @@ template <HasReplyField Case> struct ReplyValue<Case> {
 };
 
 /// Sets the deadline of the slot and delivers the envelope. If the envelope cannot be delivered,
-/// the slot is answered with the reason before the function returns.
+/// the slot fails with the reason before the function returns.
 void post_external_request(ReplySlot& slot, Address to, Envelope* envelope, Duration timeout);
 
 /// Sends `message` as `ActorRef::ask` does, with `slot` as the place of its reply.

@@ -1,9 +1,8 @@
 #pragma once
-// FairTurn: how a loop lets other actors have their turn. Awaited once in each round; when the
-// rounds of the turn are used up, or it has lasted too long, the actor goes on at the end of its
-// run queue, in the middle of its message. Generated code declares one in each function that has
-// such loops; making one counts as a round too, so that recursion ends a turn as well. It belongs
-// to the function's coroutine.
+// FairTurn lets a loop yield to other actors. The loop awaits it once per iteration. When the
+// turn's iterations are used up, or the turn has lasted too long, the actor moves to the back of
+// its run queue in the middle of its message. Generated code declares one in each function with
+// such loops. Constructing it counts as an iteration, so that recursion ends a turn too.
 
 #include <coroutine>
 #include <cstdint>
@@ -15,7 +14,7 @@ namespace janus {
 
 namespace detail {
 
-// False if that was the last round of the turn.
+// Uses up one iteration of the turn's budget, and returns false if it was the last.
 [[gnu::always_inline]] inline bool spend_iteration(Cell& cell) noexcept
 {
     std::uint16_t const left = cell.iterations_left.load(std::memory_order_relaxed);
@@ -27,7 +26,7 @@ namespace detail {
     return true;
 }
 
-// More rounds than fit count as so many: by then a turn has lasted too long anyway.
+// Saturates at 65,535, because a turn reaches its time limit before that many iterations.
 constexpr std::uint16_t iterations_of(std::uint32_t reductions) noexcept
 {
     return reductions > 0xffff ? 0xffff : static_cast<std::uint16_t>(reductions);
@@ -58,7 +57,7 @@ public:
     detail::Cell& cell() const noexcept { return cell_; }
 
 private:
-    // Once others have had theirs.
+    // The budget is refilled when the actor gets its next turn.
     static bool is_ready(Waiter const& waiter) noexcept
     {
         auto const& self = static_cast<FairTurn const&>(waiter);
@@ -68,7 +67,7 @@ private:
     detail::Cell& cell_;
 };
 
-// The same with a number of rounds of its own, which holds until the function ends
+// A FairTurn with its own iteration limit, which applies until the function returns
 // (`@reductions(limit: 500)`).
 class LimitedTurn : public FairTurn {
 public:

@@ -1,6 +1,6 @@
 #pragma once
-// Whole messages: several protocols in one mailbox (`OneOf`), taking a message out of its envelope,
-// and dead-lettering one that no arm matched. In an actor only.
+// Operations on whole messages: combining protocols with `OneOf`, taking a message out of its
+// envelope, and reporting an unmatched message as a dead letter. Use them only in an actor.
 
 #include <string_view>
 #include <type_traits>
@@ -17,7 +17,7 @@
 
 namespace janus {
 
-// The message type of an actor that serves several protocols. `value.index()` tells which one.
+// The message type of an actor with several protocols. `value.index()` identifies the protocol.
 template <class... Messages> struct OneOf {
     Variant<Messages...> value;
 
@@ -37,7 +37,7 @@ template <class M, class P> struct ProtocolFor {
     static constexpr bool accepts = PayloadFor<P, M>;
 };
 
-// The first of several protocols that has the case.
+// Selects the first protocol that has the case P.
 template <class P, class First, class... Others> struct ProtocolFor<OneOf<First, Others...>, P> {
     static constexpr auto find()
     {
@@ -87,7 +87,7 @@ template <class M> M open_envelope(Envelope* envelope)
     }
 }
 
-// Fails every open reply among the fields it is shown.
+// An archive that fails every pending Reply among the fields that it visits.
 struct FailReplies {
     AskError error;
 
@@ -119,12 +119,13 @@ template <class M> void fail_replies(M& message, AskError const& error)
     }
 }
 
-// Says `dead letter: <actor> got <type>.<case>` and fails the acknowledgement.
+// Logs `dead letter: <actor> got <type>.<case>` and fails the acknowledgement.
 void dead_letter_unmatched(std::string_view type_name, std::string_view case_name);
 
 } // namespace detail
 
-// For a message that no arm matched; the actor lives on.
+// Handles a message that no receive arm matched. Its caller gets `Unhandled`, and the actor
+// continues.
 template <class M> void unhandled(M& message)
 {
     if constexpr (detail::is_one_of<M>::value) {

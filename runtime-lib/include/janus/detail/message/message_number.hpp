@@ -1,6 +1,7 @@
 #pragma once
-// Which message an actor is handling, as one byte that other threads may read at any time: the
-// cases of its protocols, counted from 1; 0 is none, 255 one of those that come after.
+// Encodes the message that an actor is handling as one byte, which other threads may read at any
+// time. The cases of the actor's protocols are numbered from 1. The number 0 means no message, and
+// 255 covers all remaining cases.
 
 #include <cstdint>
 #include <iterator>
@@ -48,7 +49,7 @@ template <class... Messages> std::size_t number_of_case(OneOf<Messages...> const
 template <class M> void note_message(Cell& cell, M const& message) noexcept
 {
     std::size_t const number = number_of_case(message);
-    // Known without a look at the message, but for protocols with very many cases.
+    // This is a compile-time constant unless there are several protocols or very many cases.
     bool const fits = (!is_one_of<M>::value && count_cases<M>() < 255) || number < 255;
     cell.handled.store(static_cast<std::uint8_t>(fits ? number : 255), std::memory_order_relaxed);
 }
@@ -81,7 +82,7 @@ std::string name_in_protocol(std::size_t number, std::type_identity<OneOf<Messag
     return name;
 }
 
-// `ChatMsg.Send`; empty if that message has no name.
+// Returns a name such as `ChatMsg.Send`, or the empty string if the message has no name.
 template <class M> std::string name_of_number(std::uint8_t number)
 {
     return number == 0 ? std::string() : name_in_protocol(number, std::type_identity<M>{});

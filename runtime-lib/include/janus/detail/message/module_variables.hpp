@@ -1,6 +1,6 @@
 #pragma once
-// Module-level `var`s belong to a node. A node that is alone in its process uses the C++ variables
-// themselves; each further one has copies, which begin with the values of the program's start.
+// Each node has its own module-level `var`s. The first node in a process uses the C++ variables
+// themselves. Every further node gets copies of their initial values.
 
 #include <initializer_list>
 #include <type_traits>
@@ -11,7 +11,7 @@ namespace detail {
 
 struct ModuleVariable {
     void* place;
-    void* (*copy)(void const* value) = nullptr; // null: all nodes share it
+    void* (*copy)(void const* value) = nullptr; // if null, all nodes share the variable
     void (*destroy)(void* copy) = nullptr;
 
     template <class T> ModuleVariable(T* variable) : place(variable)
@@ -23,18 +23,18 @@ struct ModuleVariable {
     }
 };
 
-// A function never changes its node, so loops may ask once.
+// A running function never changes its node, so the compiler may hoist this call out of loops.
 [[gnu::const]] void* place_on_this_node(void* variable) noexcept;
 
 } // namespace detail
 
-// The list of a module's variables, made before `main`.
+// Registers a module's variables. It is constructed before `main`.
 class ModuleVariables {
 public:
     ModuleVariables(std::initializer_list<detail::ModuleVariable> variables);
 };
 
-// The variable as the running actor's node has it; outside of any actor, the variable itself.
+// Returns the running actor's node's copy of the variable, or the variable itself outside actors.
 template <class T> T& node_local(T& variable) noexcept
 {
     return *static_cast<T*>(detail::place_on_this_node(&variable));

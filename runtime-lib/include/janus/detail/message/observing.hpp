@@ -1,6 +1,6 @@
 #pragma once
-// ActorCounts: what one actor has done. Kept only by a system that was started with `--observe` (or
-// with a tracer), over restarts, until the actor is gone. A value.
+// ActorCounts holds the statistics of one actor across its restarts. A system collects them only if
+// it was started with `--observe` or with a tracer.
 
 #include <cstdint>
 
@@ -10,7 +10,7 @@ namespace janus {
 
 struct ActorCounts {
     std::uint64_t messages = 0;
-    // About how long it ran; one turn in 16 is measured.
+    // The estimated running time, from measuring one turn in 16.
     Duration busy;
 };
 

@@ -1,8 +1,8 @@
 #pragma once
-// Pledge: what an actor class gave up the right to do (`@pledge(.no_net)`). The library asks before
-// it does such a thing; one that breaks its pledge crashes with reason `pledge`, and is restarted
-// only if its supervisor was told `restart_on_pledge: true`. Tasks are bound by the pledge of their
-// actor. Compile-time only.
+// A Pledge lists the abilities that an actor class has renounced, as in `@pledge(.no_net)`. The
+// library checks it before each such operation. An actor that breaks its pledge crashes with the
+// reason `pledge`, and is restarted only if its supervisor has `restart_on_pledge: true`. Tasks are
+// bound by their actor's pledge.
 
 #include <cstdint>
 #include <initializer_list>

@@ -1,6 +1,6 @@
 #pragma once
-// Protocols: which messages an actor takes, so that a reference found by name gets the right type.
-// Values; any thread.
+// Protocols lists the message types that an actor accepts, so that a lookup by name can check the
+// type of the reference that it returns.
 
 #include <algorithm>
 #include <vector>

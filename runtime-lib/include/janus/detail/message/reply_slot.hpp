@@ -1,9 +1,9 @@
 #pragma once
-// ReplySlot: where the answer to one request is put. The waiting end, all sending copies and who
-// handles the request hold it; each request has a slot of its own, so a late answer can never be
-// taken for another one. The first answer wins; when the last sending copy dies unanswered, the
-// slot answers by itself. A request made while another one is handled holds that one's slot: the
-// chain of who asks whom.
+// A ReplySlot receives the reply to one request. Each request has its own slot, so a late reply can
+// never be mistaken for another. The waiting end, the sending copies and the handler share
+// ownership of the slot. The first reply wins, and the slot fails by itself if the last sending
+// copy is destroyed without a reply. A request made while another is being handled keeps the outer
+// slot alive, and these links form the call chain.
 
 #include <atomic>
 #include <cstdint>
@@ -17,8 +17,8 @@
 
 namespace janus::detail {
 
-// Told when an answer is there, in place of a waiting actor. On the answering thread. It must
-// outlive every slot that names it.
+// Is notified of the reply instead of a waiting actor, on the replying thread. A listener must
+// outlive every slot that points to it.
 class ReplyListener {
 public:
     virtual void answered() noexcept = 0;
@@ -30,8 +30,8 @@ protected:
 struct ReplyOperations {
     void (*fail)(ReplySlot& slot, AskError error);
     void (*destroy)(ReplySlot* slot) noexcept;
-    // False: nobody waits for an answer. The slot is a link in the chain of who asks whom, or lets
-    // a message be taken back.
+    // False if no caller waits for a reply. The slot then only links the call chain, or allows a
+    // message to be withdrawn.
     bool is_request = true;
 };
 
@@ -43,39 +43,40 @@ struct ReplySlot : Pooled {
     ReplyOperations const* operations;
     std::atomic<std::uint32_t> state{open};
     std::atomic<std::uint32_t> senders{0};
-    // The waiting end; together, the sending copies; who handles it; requests made meanwhile.
+    // Counts the waiting end, all sending copies as one, the handler, and each nested request.
     std::atomic<std::uint32_t> owners{1};
     std::uint32_t waiter_generation = 0;
     Cell* waiter = nullptr;
     ReplyListener* listener = nullptr;
     std::int64_t deadline = 0;
     ReplySlot* parent = nullptr;         // the request during which this one was made
-    std::atomic<Cell*> handler{nullptr}; // the actor that asks others because of it
+    std::atomic<Cell*> handler{nullptr}; // the actor that makes nested requests for this one
     std::atomic<bool> abandoned{false};
-    // Only a sending copy makes another one, so the last is alone. Not so for `Reply::create`.
+    // True for the slot of an `ask`. Only a sending copy can then create another, so the last copy
+    // needs no atomic decrement. That does not hold for `Reply::create`.
     bool is_asked = false;
-    bool has_distant_deadline = false; // its deadline was distant when it was made
+    bool has_distant_deadline = false; // the deadline was far away when the slot was created
 
     bool has_reply() const noexcept { return state.load(std::memory_order_acquire) == answered; }
-    // The waiting end has given up.
+    // Returns whether the waiting end no longer wants the reply.
     bool is_abandoned() const noexcept { return abandoned.load(std::memory_order_seq_cst); }
 };
 
-// True for the first caller, who then stores the answer and publishes it.
+// Returns true for the first caller, which must then store the reply and publish it.
 bool begin_reply(ReplySlot& slot) noexcept;
 void publish_reply(ReplySlot& slot) noexcept;
 // Publishes at once, even when the turn's effects are held back.
 void publish_reply_now(ReplySlot& slot) noexcept;
-// Nothing if the answer merely comes too late.
+// Logs a warning, unless the request was abandoned and the reply is merely late.
 void warn_of_second_reply(ReplySlot const* slot) noexcept;
-// Nobody waits for the answer any more: the request is not begun, and what its handler asks others
-// meanwhile is cancelled.
+// Marks the reply as unwanted. The request is dropped if its handler has not started, and otherwise
+// the handler's nested requests are cancelled.
 void abandon(ReplySlot& slot) noexcept;
 
 void drop_sender(ReplySlot& slot) noexcept;
 void drop_owner(ReplySlot& slot) noexcept;
 
-// The first sending copy of a slot that nobody else knows yet, and the shares of others.
+// Initialises a slot that is not shared yet with one sending copy and `owners` owners.
 inline void begin_sending(ReplySlot& slot, std::uint32_t owners) noexcept
 {
     slot.senders.store(1, std::memory_order_relaxed);
@@ -89,10 +90,11 @@ inline void add_sender(ReplySlot& slot) noexcept
     }
 }
 
-// A share of the request the cell handles.
+// Adds an owner to the request that the cell is handling, and returns its slot.
 ReplySlot* share_request(Cell const& cell) noexcept;
 
-// The cell waits for the answer, as a part of what it handles.
+// Makes `waiter` the cell that the reply wakes, and links the slot to the request that `waiter` is
+// handling.
 inline void wait_with(ReplySlot& slot, Cell& waiter) noexcept
 {
     slot.waiter = &waiter;

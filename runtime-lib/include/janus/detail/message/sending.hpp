@@ -1,8 +1,7 @@
 #pragma once
-// Sending: a `send` inside a loop. The message is on its way when the value is made; awaiting it
-// pauses the sender while the target is full, and lets others run after some hundred sends. An
-// actor whose own senders are waiting, or that sends to itself, does not pause: no cycle of pauses
-// can close.
+// Sending is the awaitable of a `send` inside a loop. Constructing it sends the message. Awaiting
+// it pauses the sender while the target is full, and yields after a few hundred sends. To prevent
+// deadlock, an actor does not pause if it sends to itself or has senders waiting for it.
 
 #include <coroutine>
 
@@ -13,8 +12,8 @@ namespace janus {
 
 namespace detail {
 
-// Sends, and tells whether the sender should pause before it sends more. Only then `full` is set:
-// to the target if it has no room, else to nobody.
+// Sends the message and returns whether the sender should pause. Only in that case is `full` set:
+// to the target if it is full, and otherwise to an empty address.
 bool post_in_loop(Address to, Envelope* envelope, Address& full) noexcept;
 
 } // namespace detail
@@ -39,7 +38,7 @@ private:
     static bool is_ready(detail::Waiter const& waiter) noexcept;
 
     union {
-        detail::Address full_; // only if it pauses
+        detail::Address full_; // initialised only if pauses_ is set
     };
     bool pauses_;
     detail::LazyWaiter<Pause> late_;

@@ -1,7 +1,7 @@
 #pragma once
-// Strips: a loop of brief rounds, cut into pieces that fit into what is left of the turn (strip
-// mining). The inner loop is a plain one, and its rounds are counted once, afterwards. The turn
-// ends in the same round as if each had awaited it:
+// Strips cuts a loop with constant-time iterations into pieces that fit into the rest of the turn
+// (strip mining). The inner loop is a plain loop, whose iterations are counted once at its end. The
+// turn ends at the same iteration as if every iteration had awaited it:
 //
 //     for (Strips strips{turn, items}; strips.remain();) {
 //         co_await turn;
@@ -14,13 +14,13 @@
 
 namespace janus {
 
-// Runs a loop apart from its coroutine, all of whose variables g++ keeps in memory.
+// Runs a loop outside its coroutine, because g++ keeps all variables of a coroutine in memory.
 template <class Loop> [[gnu::noinline, gnu::flatten]] void outlined(Loop const& loop)
 {
-    Loop{loop}(); // a copy in registers; one on the stack would be read before it is all written
+    Loop{loop}(); // the copy stays in registers, which avoids a store-forwarding stall
 }
 
-// The rounds of a `while`.
+// The range over which a `while` loop iterates.
 inline constexpr Range<std::uint64_t> endless = range(std::uint64_t{1}, ~std::uint64_t{0});
 
 template <class View> class Strips {
@@ -46,7 +46,7 @@ public:
         [[gnu::always_inline]] ~Strip()
         {
             bool const was_left = at_ != items_.length;
-            // The first round has awaited the turn.
+            // The first iteration was already counted when it awaited the turn.
             Length const spent = at_ - whole_.done_ - (was_left ? 0 : 1);
             Length const left = whole_.iterations_left_.load(std::memory_order_relaxed);
             whole_.iterations_left_.store(
@@ -73,7 +73,7 @@ public:
 
     View items() const { return items_; }
     bool remain() const { return done_ != items_.length; }
-    // Leaving it early ends the whole loop.
+    // Returns the next piece. Leaving a piece early ends the whole loop.
     Strip next() { return Strip(*this); }
 
 private:

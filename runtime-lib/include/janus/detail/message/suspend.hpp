@@ -1,6 +1,6 @@
 #pragma once
-// How an awaitable hands its coroutine to the turn that runs it. The actor is parked only after the
-// whole stack of resumes has returned, so no other thread can run it in between.
+// Functions with which an awaitable hands its coroutine back to the turn. The actor is parked only
+// after all nested resumes have returned, so no other thread can run it too early.
 
 #include <coroutine>
 #include <memory>
@@ -9,14 +9,14 @@
 
 namespace janus::detail {
 
-// `caller` goes on once `waiter` is ready. Only from `await_suspend`, on the cell's own turn.
+// Arranges for `caller` to resume once `waiter` is ready. Call it only from `await_suspend`.
 inline void suspend(Cell& cell, std::coroutine_handle<> caller, Waiter& waiter) noexcept
 {
     cell.next = caller;
     cell.waiter = &waiter;
 }
 
-// Room for a waiter that is made only if its coroutine waits. Most need not.
+// Storage for a waiter that is constructed only if the coroutine suspends, which is rare.
 template <class W> union LazyWaiter {
     LazyWaiter() noexcept {}
     W waiter;

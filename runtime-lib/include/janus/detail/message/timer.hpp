@@ -1,6 +1,6 @@
 #pragma once
-// Timer: one pending deadline of a cell. It lives where it is needed (in a coroutine's frame, in a
-// supervisor) and is linked into a wheel while it is armed. Firing sets a flag and wakes the cell.
+// A Timer is one pending deadline of a cell. It is embedded in its owner, such as a coroutine
+// frame, and linked into a timer wheel while armed. Firing sets a flag and wakes the cell.
 
 #include <atomic>
 #include <cstdint>
@@ -23,12 +23,12 @@ private:
     static void wake_cell(WheelEntry& entry) noexcept;
 };
 
-// Milliseconds on the clock of the running system.
+// Returns the milliseconds since the cell's system started.
 std::int64_t now_milliseconds(Cell const& cell) noexcept;
 
 // Wakes `cell` no earlier than `due`. The timer must not be armed.
 void arm(Timer& timer, Cell& cell, std::int64_t due) noexcept;
-// After this the timer does not fire any more.
+// Ensures that the timer does not fire after this call.
 void disarm(Timer& timer) noexcept;
 
 inline Timer::~Timer()

@@ -1,7 +1,7 @@
 #pragma once
-// The turn that runs on this thread. Read through a function that is never inlined: a coroutine may
-// be resumed on another thread, and a compiler that saw the thread-local variable would keep its
-// address across the suspension.
+// The state of the turn that runs on this thread. It is read through a function that is never
+// inlined, because a coroutine may resume on another thread, and the compiler would otherwise keep
+// the address of the thread-local variable across the suspension.
 
 #include <cstdint>
 
@@ -17,9 +17,9 @@ class Strand;
 struct Cell;
 struct Worker;
 
-// Messages that the running actor has received from its queue and not yet shown to its senders, who
-// look at the `backlog` of its cell: shown one by one, each message would cost a line of memory
-// that goes from core to core. Within `slack` a sender may find the mailbox fuller than it is.
+// Counts the messages that the running actor has received but not yet subtracted from its cell's
+// `backlog`. Senders read `backlog`, so updating it for each message would bounce a cache line
+// between cores. A sender may therefore overestimate the mailbox by up to `slack`.
 struct Consumption {
     std::uint64_t level = 0; // a Level
     std::uint64_t slack = 0; // with the guards set
@@ -28,22 +28,22 @@ struct Consumption {
 struct Current {
     Cell* cell = nullptr;
     Worker* worker = nullptr;
-    // Where the effects of a durable turn are kept until its commit; null for all others.
+    // Holds the effects of a durable turn until its commit. It is null in all other turns.
     EffectBuffer* effects = nullptr;
-    // The error of a reply that dies unanswered; null means NoReply.
+    // The error for a Reply that is destroyed unused. Null means NoReply.
     AskError const* drop_reason = nullptr;
-    // Which the turn is inside of; null for most.
+    // The strand that the turn has entered, if any.
     Strand* strand = nullptr;
-    // Counts messages and times; null unless that was asked for.
+    // Counts messages and time. It is null unless the system is being observed.
     Observer* observer = nullptr;
     Consumption consumed;
-    // In this turn, to actors that had only some messages waiting.
+    // The number of messages sent in this turn to actors with short inboxes.
     std::uint8_t sent_to_few = 0;
 };
 
 Current& current() noexcept;
 
-// The running actor, task or `main`. Panics on a thread that runs none.
+// Returns the running actor, task or `main`. Panics if this thread runs none.
 Cell& current_cell();
 
 } // namespace janus::detail

@@ -1,5 +1,5 @@
 #pragma once
-// StrandRef: a counted hold on a strand, or on none. Any thread.
+// StrandRef is a nullable, reference-counted pointer to a strand. Any thread may use it.
 
 #include <utility>
 

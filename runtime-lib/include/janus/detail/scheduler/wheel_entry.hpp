@@ -1,6 +1,5 @@
 #pragma once
-// WheelEntry: what a TimerWheel links while it is armed; what happens at its time is its own
-// affair.
+// WheelEntry is the intrusive list node of an armed timer in a TimerWheel.
 
 #include <cstdint>
 
@@ -9,12 +8,12 @@ namespace janus::detail {
 class TimerWheel;
 
 struct WheelEntry {
-    // At its time, under the wheel's lock: it must not arm or disarm anything. Also when the wheel
-    // is closed before; `wheel` is null then.
+    // Runs at the due time under the wheel's lock, so it must not arm or disarm a timer. It also
+    // runs if the wheel is closed first, and `wheel` is null in that case.
     void (*action)(WheelEntry&) noexcept = nullptr;
     WheelEntry* previous = nullptr;
     WheelEntry* next = nullptr;
-    TimerWheel* wheel = nullptr; // while armed
+    TimerWheel* wheel = nullptr; // set while armed
     std::int64_t due = 0;        // milliseconds since the system's start
 };
 

@@ -1,6 +1,6 @@
 #pragma once
-// The file system as the runtime uses it: the machine's, or one in memory for tests and
-// simulations. Functions may block; any thread may call them.
+// The file system seam. It is backed by the machine's files, or by memory in tests and simulations.
+// File operations may block, and any thread may call them.
 
 #include <map>
 #include <string>
@@ -24,27 +24,27 @@ public:
     virtual FileKind kind(std::string const& path) = 0;
     virtual Result<std::int64_t, IoError> size(std::string const& path) = 0;
     virtual Result<std::string, IoError> read(std::string const& path) = 0;
-    // Fewer bytes at its end.
+    // Returns fewer than `size` bytes at the end of the file.
     virtual Result<std::string, IoError> read_part(std::string const& path, std::int64_t offset,
                                                    std::size_t size) = 0;
-    // Changes when the file does; 0 if it is no regular one.
+    // Returns a number that changes when the file changes, or 0 if the path is not a regular file.
     virtual std::uint64_t version(std::string const& path) = 0;
     virtual Result<void, IoError> write(std::string const& path, std::string_view content,
                                         bool append) = 0;
-    // Names without the folder's own path, sorted.
+    // Returns the sorted names of the entries, without the directory's own path.
     virtual Result<List<String>, IoError> list(std::string const& path) = 0;
-    // With all folders above it; one that is there already is no error.
+    // Also creates missing parents, and succeeds if the directory already exists.
     virtual Result<void, IoError> create_directory(std::string const& path) = 0;
-    // A file or an empty folder.
+    // Removes a file or an empty directory.
     virtual Result<void, IoError> remove(std::string const& path) = 0;
     virtual Result<void, IoError> rename(std::string const& from, std::string const& to) = 0;
 };
 
 FileSystem& machine_files() noexcept;
-// That of the system whose actor calls; on other threads the machine's.
+// Returns the file system of the calling actor's system, or the machine's outside actors.
 FileSystem& file_system() noexcept;
 
-// Files of one test or simulation. Used by one thread.
+// Holds the files of one test or simulation. It is not thread-safe.
 class MemoryFileSystem final : public FileSystem {
 public:
     FileKind kind(std::string const& path) override;
@@ -65,7 +65,7 @@ private:
         bool directory = false;
         std::string content;
     };
-    // By normal path; "" and "/" are always there.
+    // The keys are normalised paths. The directories "" and "/" always exist.
     std::map<std::string, Entry> entries_;
 
     Result<void, IoError> check_parent(std::string const& path);

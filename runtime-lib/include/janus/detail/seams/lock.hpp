@@ -1,6 +1,7 @@
 #pragma once
-// Lock: a small mutual exclusion for the rare paths that threads share (run queue overflow, timers,
-// the memory depot). Two uncontended atomics; a waiter sleeps. Never held across user code.
+// Lock is a small mutex for rarely contended paths, such as the shared run queue, timers and the
+// memory depot. Without contention it costs two atomic operations, and waiters sleep. Never hold it
+// while user code runs.
 
 #include <atomic>
 #include <cstdint>
@@ -31,7 +32,8 @@ private:
     std::atomic<std::uint32_t> state_{0};
 };
 
-// For some dozen instructions: one atomic step, and a waiter yields its processor.
+// A lock for critical sections of a few dozen instructions. It costs one atomic operation, and
+// waiters spin and then yield the CPU.
 class SpinLock {
 public:
     void lock() noexcept

@@ -1,7 +1,7 @@
 #pragma once
-// Net: byte streams to other nodes, and to clients. Bytes arrive in order, in pieces of any size.
-// Any thread may call; all calls return at once, and all callbacks come on the network's thread,
-// one after the other.
+// The network seam, which provides byte streams to other nodes and to clients. Bytes arrive in
+// order, in pieces of any size. Any thread may call these functions, and they do not block.
+// Callbacks run one at a time on the network thread.
 
 #include <cstdint>
 #include <functional>
@@ -20,32 +20,36 @@ public:
     Stream() = default;
     Stream(Stream const&) = delete;
     Stream& operator=(Stream const&) = delete;
-    // Closes it when all that was written has left; no callback begins afterwards.
+    // Closes the stream once all written bytes are sent. No callback starts afterwards.
     virtual ~Stream() = default;
 
-    // Call once. `received` also gets what came before; an empty piece is the end of the stream.
+    // Starts reading, and may be called only once. `received` also gets the bytes that arrived
+    // earlier. An empty piece marks the end of the stream.
     virtual void read(Received received) = 0;
     virtual void write(std::string_view bytes) = 0;
-    // Busy polling, where that spares waking a thread: `received` gets the next piece on this one,
-    // if it comes while `goes_on`.
+    // Busy-polls while `goes_on()` is true, to avoid a thread wake-up. If a piece arrives in that
+    // time, `received` runs on the calling thread.
     virtual bool poll(std::function<bool()> const& /* goes_on */) { return false; }
 
     // -- flow control
-    // One more piece may come. The other side's writes then pile up.
+    // Pauses or resumes reading, so that the peer's writes back up. One more piece may still arrive
+    // after a pause.
     virtual void pause_reading(bool is_paused) = 0;
-    // Bytes that the network has not taken yet; not 0 during a handshake.
+    // Returns the bytes that the network has not accepted yet. It is never 0 during a handshake.
     virtual std::size_t unsent() = 0;
-    // Before `read`. It is called whenever that has become 0.
+    // Sets a callback that runs whenever `unsent()` drops to 0. Call it before `read`.
     virtual void on_sent(std::function<void()> sent) = 0;
 
-    // Bytes that the network has taken, and the other side not yet.
+    // Returns the bytes that the network has accepted but the peer has not acknowledged.
     virtual std::size_t unacknowledged() { return 0; }
 
-    // The other side reads an end behind what was written; this one may read on.
+    // Half-closes the stream. The peer reads the end after the written bytes, and this side may
+    // continue to read.
     virtual void finish() = 0;
-    // Both sides read an end, and what is on its way is lost.
+    // Ends the stream for both sides, and discards the bytes in flight.
     virtual void abort() = 0;
-    // Once its end is told: the cause, unless the other side has finished.
+    // Returns why the stream ended, or the empty string if the peer finished it normally. Call it
+    // only after the end was reported.
     virtual std::string failure() = 0;
     virtual std::string other_address() = 0;
 };
@@ -57,19 +61,20 @@ public:
 
 class Net {
 public:
-    // Without a stream: the process has no file handle left for who waits.
+    // The stream is null if the process has no file descriptor left for a waiting client.
     using Accepted = std::function<void(std::unique_ptr<Stream>)>;
-    // Without a stream, `is_refused` says that the machine is there but nobody listens.
+    // The stream is null on failure. `is_refused` then means that the host is up but not listening.
     using Connected = std::function<void(std::unique_ptr<Stream>, bool is_refused)>;
 
     virtual ~Net() = default;
-    // Gives the address that it got. Throws ClusterError.
+    // Returns the address that was actually bound. Throws ClusterError.
     virtual std::string listen(std::string const& address, Accepted accepted) = 0;
-    // At an address that `listen` gave.
+    // Takes an address that `listen` returned.
     virtual void stop_listening(std::string const& address) = 0;
     virtual void connect(std::string const& address, Connected connected) = 0;
     virtual void after(std::int64_t milliseconds, std::function<void()> call) = 0;
-    // Waits for the running callback; no other comes. Not on the network's thread.
+    // Waits for the running callback and prevents further ones. Do not call it on the network
+    // thread.
     virtual void stop() = 0;
 };
 

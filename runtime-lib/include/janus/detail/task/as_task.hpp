@@ -1,6 +1,6 @@
 #pragma once
-// as_task(f): a plain function where one that may suspend is wanted (`async fn`). Calling it runs
-// `f` at once; the task only hands over what that gave. As safe across threads as `f`.
+// as_task(f) adapts a plain function to a parameter of type `async fn`. Calling the adapter runs
+// `f` at once and returns a task that yields its result. The adapter is as thread-safe as `f`.
 
 #include <functional>
 #include <type_traits>

@@ -1,8 +1,8 @@
 #pragma once
-// ChannelQueue: a channel without its type: who waits to send or to receive, and whether it is
-// closed. A Selection is one wait for the first of several operations; a plain send or receive is a
-// selection of one. Whoever completes an operation of a selection claims it first, so it is
-// completed once. Any thread.
+// ChannelQueue is the untyped part of a channel: its waiting senders and receivers, and whether it
+// is closed. A Selection waits for the first of several operations, and a plain send or receive is
+// a selection of one. A thread must claim a selection before completing one of its operations, so
+// only one operation completes. Any thread may use these classes.
 
 #include <atomic>
 #include <cstdint>
@@ -29,7 +29,8 @@ struct ChannelOperation {
     void* slot; // a T to send, or a std::optional<T> to receive into
     int index = 0;
     bool sends;
-    // In the queue's list, under its lock. The rest has a value only then.
+    // Whether the operation is in the queue's wait list. The members below are valid only then. All
+    // are guarded by the queue's lock.
     bool linked = false;
     Selection* selection;
     ChannelOperation* previous;
@@ -38,7 +39,7 @@ struct ChannelOperation {
 
 class Selection {
 public:
-    // Outcomes that are no operation's index.
+    // The outcomes other than the index of an operation.
     static constexpr int undecided = -1;
     static constexpr int timed_out = -2;
     static constexpr int none_ready = -3;
@@ -48,11 +49,13 @@ public:
     Selection(Selection const&) = delete;
     Selection& operator=(Selection const&) = delete;
 
-    // Completes an operation that can be, chosen fairly; else, unless `waits`, yields nothing. If
-    // it waits, the operations stay in their queues until `withdraw`.
+    // Completes one ready operation, chosen fairly. If none is ready and `waits` is set, the
+    // operations stay in their queues until `withdraw`. With `closed_ends`, the outcome becomes
+    // `all_closed` once every channel is closed.
     void begin(Cell& cell, std::span<ChannelOperation* const> operations, bool waits,
                bool closed_ends);
-    // After this nobody else touches the selection; says how it was decided.
+    // Removes the operations from their queues and returns the outcome. No other thread touches the
+    // selection afterwards.
     int withdraw(std::span<ChannelOperation* const> operations) noexcept
     {
         if (enlisted_) {
@@ -62,7 +65,7 @@ public:
     }
     bool is_settled() const noexcept { return settled_.load(std::memory_order_acquire); }
     int outcome() const noexcept { return outcome_.load(std::memory_order_acquire); }
-    // The owner decides, unless somebody has.
+    // Lets the owner set the outcome, unless another thread has already claimed the selection.
     void decide(int outcome) noexcept
     {
         if (!is_settled() && claim(outcome)) {
@@ -92,7 +95,7 @@ private:
     Cell* cell_ = nullptr;
     bool closed_ends_ = false;
     bool enlisted_ = false;
-    bool is_contested_ = false; // not all who may claim it hold the same lock
+    bool is_contested_ = false; // threads that hold different locks may claim it
 };
 
 class ChannelQueue : public RefCounted {
@@ -103,7 +106,7 @@ public:
     bool is_closed() const noexcept;
     std::int64_t length() const noexcept;
     std::int64_t capacity() const noexcept { return capacity_; }
-    // Without waiting; false if it cannot be done now.
+    // Performs the operation if that is possible without waiting, and returns whether it did.
     bool attempt(ChannelOperation& operation);
 
 protected:

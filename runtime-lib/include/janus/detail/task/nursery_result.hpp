@@ -1,6 +1,6 @@
 #pragma once
-// How a nursery ended. NurseryResult is the value Janus programs match on; it has the shape of a
-// generated union. NurseryOutcome also keeps the failure itself, to pass it on. Values.
+// Values that describe how a nursery ended. Janus programs match on NurseryResult, which has the
+// layout of a generated union. NurseryOutcome also keeps the exception, so that it can be rethrown.
 
 #include <array>
 #include <cstdint>
@@ -56,16 +56,16 @@ public:
 
     NurseryResult const& result() const { return result_; }
     bool is_error() const { return failure_ != nullptr; }
-    // The error of the first failed task; a panic has an error of its own.
+    // Returns the error of the first failed task. A panic is reported as the error `panic`.
     Error const& error() const { return error_; }
-    // Goes on with the failure as an exception, if there is one.
+    // Rethrows the failure, if there is one.
     void rethrow() const
     {
         if (failure_) {
             std::rethrow_exception(failure_);
         }
     }
-    // The failure as an error of type E; what is none goes on as an exception.
+    // Returns the failure as an error of type E, and rethrows any other failure.
     template <class E> Failure<E> failure() const
     {
         if constexpr (std::is_same_v<E, Error>) {

@@ -1,9 +1,8 @@
 #pragma once
-// spawn_blocking(f): awaits a function that blocks its thread. It runs on a side thread while the
-// actor waits without holding a worker; what it returns or throws comes back to the actor. In a
-// simulation it runs at once, where it is awaited. If the actor ends or its task is cancelled
-// meanwhile the function still runs to its end and its result is dropped. Awaited in an actor or in
-// `main`.
+// spawn_blocking(f) runs a blocking function on the blocking pool, while the awaiting actor, task
+// or `main` frees its worker. The result or exception is passed back to the caller. If the caller
+// ends or is cancelled meanwhile, the function still runs to completion and its result is dropped.
+// In a simulation the function runs inline.
 
 #include <atomic>
 #include <coroutine>
@@ -23,7 +22,7 @@ namespace janus {
 
 namespace detail {
 
-// Shared by the awaiting coroutine and the side thread.
+// The state that the awaiting coroutine shares with the pool thread.
 class BlockingJob {
 public:
     BlockingJob();
@@ -31,15 +30,15 @@ public:
     BlockingJob& operator=(BlockingJob const&) = delete;
     virtual ~BlockingJob();
 
-    // Does the work and finishes.
+    // Does the work and then calls `finish`.
     virtual void run() noexcept = 0;
-    // Sees to it that it gets done; called once. By default on a side thread.
+    // Schedules the work, by default on the blocking pool. It is called once.
     virtual void start(std::shared_ptr<BlockingJob> const& self);
 
-    // Of the side thread: the result is there.
+    // Called by the pool thread when the result is ready.
     void finish() noexcept;
     bool is_finished() const noexcept { return finished_.load(std::memory_order_acquire); }
-    // Of the actor. After `leave` the cell is not touched any more.
+    // Called by the actor. After `leave`, the job no longer touches the cell.
     void wait_in(Cell& cell) noexcept;
     void leave() noexcept;
 
@@ -74,7 +73,8 @@ public:
     Value take()
     {
         if (failure_) {
-            // The side thread may hold the job for longer, and is not to be the one that frees it.
+            // Take the exception, so that it is not freed on the pool thread, which may hold the
+            // job longer.
             std::rethrow_exception(std::exchange(failure_, nullptr));
         }
         return std::move(*value_);
@@ -105,7 +105,7 @@ private:
 
     std::shared_ptr<BlockingJob> job_;
     mutable bool has_started_ = false;
-    mutable std::exception_ptr failure_; // to start
+    mutable std::exception_ptr failure_; // set if the job could not be started
 };
 
 } // namespace detail
@@ -123,7 +123,7 @@ template <class F> Task<std::invoke_result_t<F&>> spawn_blocking(F function)
     }
 }
 
-// `spawn_blocking` of a call with these arguments.
+// Runs `function(arguments...)` with `spawn_blocking`.
 template <class F, class... Arguments> auto spawn_blocking_with(F function, Arguments... arguments)
 {
     return spawn_blocking(

@@ -1,7 +1,7 @@
 #pragma once
-// SpawnedTask<T>: a handle on a task that runs beside its spawner; Janus's `Task[T]`. Awaiting
-// `join()` yields what the task returned, as often as one likes, or throws what it ended with.
-// Copies speak of the same task. The handle may go to other tasks and actors.
+// SpawnedTask<T> is a handle to a task that runs concurrently with its spawner; Janus calls it
+// `Task[T]`. Awaiting `join()` yields the task's result or rethrows its exception, and may be
+// repeated. Copies refer to the same task, and may be passed to other tasks and actors.
 
 #include <coroutine>
 #include <memory>
@@ -59,7 +59,7 @@ private:
 
 template <class T = void> class SpawnedTask {
 public:
-    /// Stands for no task; it must be assigned one before it is used.
+    /// Creates an empty handle, which must be assigned a task before it is used.
     SpawnedTask() = default;
     /// A task whose function returns nothing serves as one that yields a `Unit`.
     template <std::same_as<void> Void>
@@ -74,7 +74,7 @@ public:
         {
             return Joining<T>(record_, where);
         }
-        // Asks the task to give up where it next waits.
+        // Cancels the task, which notices that at its next wait.
         void cancel() const noexcept
         {
             record_->cancel();
@@ -112,15 +112,15 @@ auto spawn_in_group(F function, std::shared_ptr<TaskGroup> group, bool shares,
 
 } // namespace detail
 
-// A task outside any nursery. It ends at the latest with the actor, task or `main` it came from.
+// Spawns a task outside any nursery. The task ends no later than its spawner.
 template <class F>
 auto spawn_task(F function, std::source_location where = std::source_location::current())
 {
     return detail::spawn_in_group(std::move(function), nullptr, false, where);
 }
 
-// The same for a function that shares variables or state with its spawner: the two never run at
-// the same time.
+// Like `spawn_task`, for a function that shares variables or state with its spawner. Both run on
+// one strand, so they never run at the same time.
 template <class F>
 auto spawn_sharing_task(F function, std::source_location where = std::source_location::current())
 {

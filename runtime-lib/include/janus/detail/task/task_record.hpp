@@ -1,6 +1,6 @@
 #pragma once
-// TaskRecord: what a task and those who wait for it share: whether it is over, how it ended, and
-// who is to be told. `TaskGroup` is the nursery it belongs to. Any thread, unless said otherwise.
+// TaskRecord is the state that a task shares with its waiters: whether and how it has ended, and
+// which cells to wake. Any thread may use it unless a member says otherwise.
 
 #include <atomic>
 #include <cstdint>
@@ -35,16 +35,17 @@ public:
 
     bool is_done() const noexcept { return done_.load(std::memory_order_acquire); }
     void cancel() noexcept;
-    // The cell is woken at the end; look again after this call.
+    // Wakes the cell when the task ends. Check `is_done` again after this call.
     void add_waiter(Cell& cell);
-    // Once it is done, for who awaits it: throws what it ended with, if it failed.
+    // Rethrows the exception of a task that has ended, if there is one.
     void rethrow() const;
 
-    // On the task's own turn.
+    // Records the task's exception. Call it only in the task's turn.
     void fail(std::exception_ptr failure) noexcept;
-    // A `T ! E` that is an error: a failure for the nursery, a value for who awaits the task.
+    // Records that the task returned the error of a `T ! E`. That fails the nursery, but a caller
+    // that awaits the task gets it as a value.
     void fail_with(Error error, std::source_location where);
-    // Its frames are gone.
+    // Called after the task's coroutine frames were destroyed.
     void end() noexcept;
 
     /// Where the program spawned the task. An error that the runtime made, such as that of an
@@ -60,10 +61,10 @@ private:
     std::exception_ptr failure_;
     std::exception_ptr error_; // what the nursery fails with
     Address cell_;
-    ReplySlot* link_ = nullptr; // of what the task asks to what its spawner handles
+    ReplySlot* link_ = nullptr; // links the task's requests to the spawner's call chain
     bool shares_ = false;
     std::shared_ptr<TaskGroup> group_;
-    // In the group's list, under its lock.
+    // The links of the group's task list, which the group's lock guards.
     TaskRecord* previous_ = nullptr;
     TaskRecord* next_ = nullptr;
     Lock lock_;
@@ -132,7 +133,7 @@ Behaviour run_task(std::unique_ptr<Work<R>> work, std::shared_ptr<TaskRecordOf<T
     co_return;
 }
 
-// Runs the behaviour as a cell of its own. Without a group it belongs to the running cell.
+// Runs the behaviour in a new cell. Without a group, the task belongs to the running cell.
 Address start_task(Behaviour behaviour, std::shared_ptr<TaskRecord> record,
                    std::shared_ptr<TaskGroup> group, bool shares);
 
