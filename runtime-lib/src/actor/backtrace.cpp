@@ -26,7 +26,7 @@ struct Frame {
     std::string place;
 };
 
-// Without types and what compilers add: `shop::Till::on_Pay`.
+// Demangles a symbol and strips types and compiler additions, leaving `shop::Till::on_Pay`.
 std::string readable(char const* symbol)
 {
     int status = 0;
@@ -45,7 +45,7 @@ std::string readable(char const* symbol)
             break;
         }
         if (depth == 0 && letter == ' ' && !plain.ends_with("operator")) {
-            plain.clear(); // that was the result type of a template
+            plain.clear(); // the text so far was the return type of a template
         } else if (depth == 0) {
             plain += letter;
         }
@@ -54,7 +54,7 @@ std::string readable(char const* symbol)
     return plain;
 }
 
-// The runtime's own, the library's, and how a thread begins.
+// Returns whether the function belongs to Janus, the standard library or thread start-up.
 bool is_machinery(std::string const& function)
 {
     constexpr std::array<std::string_view, 5> beginnings{"janus::", "std::", "_", "start_thread",
@@ -84,7 +84,7 @@ void add_symbol(void* frames, std::uintptr_t, char const* symbol, std::uintptr_t
     }
 }
 
-// The last part of the path: compilers differ in how much of it they note.
+// Keeps only the file name, because compilers differ in how much of the path they record.
 int add_frame(void* frames, std::uintptr_t, char const* file, int line, char const* function)
 {
     if (file != nullptr) {
@@ -99,7 +99,8 @@ int add_frame(void* frames, std::uintptr_t, char const* file, int line, char con
     return 0;
 }
 
-// One at a time: crashes are rare, and sanitizers do not see how the library shares its tables.
+// Serialises lookups, because sanitizers cannot see how libbacktrace synchronises its tables.
+// Crashes are rare, so the lock is cheap.
 Lock one_at_a_time;
 
 std::vector<Frame> frames_of(void* address)
@@ -107,7 +108,7 @@ std::vector<Frame> frames_of(void* address)
     LockGuard const guard(one_at_a_time);
     std::vector<Frame> frames;
     std::vector<Frame> symbols;
-    // The call, not where it returns to.
+    // Subtract 1 from the return address to get an address inside the call instruction.
     std::uintptr_t const call = reinterpret_cast<std::uintptr_t>(address) - 1;
     if (state() == nullptr) {
         return frames;
@@ -117,8 +118,8 @@ std::vector<Frame> frames_of(void* address)
     if (frames.empty()) {
         return symbols;
     }
-    // Those before the last are inlined in it; only that one is the symbol. Its name is
-    // complete also where the debug information has lines only.
+    // The last frame is the real function, and the others were inlined into it. Prefer its symbol,
+    // which has the full name even if the debug information has only line tables.
     if (!symbols.empty()) {
         frames.back().function = symbols.front().function;
     }
@@ -143,7 +144,7 @@ std::vector<Frame> frames_of(void* address)
 std::string backtrace_text(std::vector<void*> const& addresses)
 {
     std::string text;
-    std::string inner_place; // in an inlined lambda, which counts as a part of the function around
+    std::string inner_place; // location in an inlined lambda, attributed to the enclosing function
     for (void* const address : addresses) {
         for (Frame const& frame : frames_of(address)) {
             if (is_machinery(frame.function)) {

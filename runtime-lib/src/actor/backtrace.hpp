@@ -1,14 +1,14 @@
 #pragma once
-// Backtraces as text: the functions that were running, without those of the runtime. Slow the first
-// time: it reads the debug information of the program. Any thread.
+// Formats backtraces, leaving out the runtime's own functions. The first call is slow because it
+// reads the program's debug information. Any thread may call it.
 
 #include <string>
 #include <vector>
 
 namespace janus::detail {
 
-// A line for each function, with a newline in front: `    at shop::Till::on_Pay (shop.jan:12)`. The
-// place is there if the program was built with debug information.
+// Returns one line for each function, preceded by a newline, as in `    at shop::Till::on_Pay
+// (shop.jan:12)`. The location appears only if the program has debug information.
 std::string backtrace_text(std::vector<void*> const& addresses);
 
 } // namespace janus::detail

@@ -1,6 +1,6 @@
 #pragma once
-// Extras: what only some actors need: a supervisor, links, monitors, a hook that interrupts the
-// behaviour. Made when first needed; only the cell's own turn touches it.
+// ColdState holds what only some actors need, such as a supervisor, links, monitors and interrupted
+// coroutines. It is allocated on first use, and only the cell's own turn touches it.
 
 #include <coroutine>
 #include <exception>
@@ -29,12 +29,12 @@ namespace janus::detail {
 
 class Activation;
 
-// Called when a monitored actor ends; empty means the hook on_down.
+// Called when a monitored actor ends. An empty handler selects the hook on_down.
 using DownHandler = std::function<Behaviour(Pid, ExitReason const&)>;
 
 struct ColdState : Pooled {
-    // The behaviour while something else runs in its place: a hook between messages, or a message
-    // in the middle of one that waits.
+    // The saved state of a behaviour that is interrupted by a hook between messages, or by an
+    // interleaved message.
     struct Interrupted {
         std::coroutine_handle<> root;
         Waiter* waiter = nullptr;
@@ -42,70 +42,71 @@ struct ColdState : Pooled {
         std::uintptr_t request = 0;
         std::uint8_t handled = 0;
         bool by_message = false;
-        bool begun = false;     // the message has been taken
-        bool untouched = false; // a grain's, see GrainActivation
+        bool begun = false;     // the interleaved message has been taken
+        bool untouched = false; // the result of Activation::begin_interleaved
     };
 
-    // What each turn and each wait looks at comes first, to share its cache lines.
-    Activation* grain = nullptr; // the cell belongs to a grain
+    // The fields that every turn and every wait reads come first, so that they share cache lines.
+    Activation* grain = nullptr; // set if the cell belongs to a grain
     StrandRef strand;
-    // Tasks: the nurseries open here, and what this cell is a task of.
+    // The stack of open nurseries, and the record of the task that runs in this cell, if any.
     Scope* scopes = nullptr;
     std::shared_ptr<Cancellable> task;
-    int shields = 0;                       // cleaning up: cancellation is not noticed
-    std::uint16_t iterations = 0;          // of a turn, in place of the kind's; 0: the kind's
-    bool ends_with_program = false;        // main: a signal to the program cancels it
-    std::unique_ptr<StopGrace> stop_grace; // null: unlimited
+    int shields = 0;                       // number of Shield objects, which hide cancellation
+    std::uint16_t iterations = 0;          // per turn; 0 selects the limit of the ActorKind
+    bool ends_with_program = false;        // set for `main`, which SIGINT and SIGTERM cancel
+    std::unique_ptr<StopGrace> stop_grace; // null until a stop is announced
     std::vector<Interrupted> interrupted;  // the innermost last
-    // Requests of its own chain that came before it waited for their outcome.
+    // Reentrant requests from the actor's own call chain that arrived before it began to wait.
     std::vector<Envelope*> pending_callbacks;
-    Timer stop_limit; // for handling what is queued, then for on_stop
+    Timer stop_limit; // limits first the draining of the mailbox, then on_stop
 
     Address supervisor;
     std::exception_ptr construction_failure;
 
-    ExitReason exit_reason; // of the stop under way
+    ExitReason exit_reason; // the reason of the stop in progress
     bool stop_requested = false;
 
-    // By the monitor's number, so in the order they were made.
+    // The maps below are keyed by monitor number, so they iterate in order of creation.
     struct Watched {
         Address target;
         DownHandler handler;
     };
-    std::map<std::uint64_t, Address> monitors; // who is told of our end
-    std::map<std::uint64_t, Watched> watching; // whose end we are told of
+    std::map<std::uint64_t, Address> monitors; // the actors that monitor this actor
+    std::map<std::uint64_t, Watched> watching; // the actors that this actor monitors
     std::vector<Address> links;
     bool traps_exits = false;
 
-    // Ends of others that wait for the end of a message.
+    // A notification that another actor has ended. It is delivered between two messages.
     struct Notice {
         Pid pid;
         ExitReason reason;
         DownHandler handler;
     };
-    std::list<Notice> postponed;
-    std::map<std::uint64_t, Notice> awaiting_marker; // not due yet; by the end marker's number
-    Notice noticing;                                 // being told
-    Address full_target; // overfilled by the last message; wait for room before the next
+    std::list<Notice> postponed;                     // ready to be delivered
+    std::map<std::uint64_t, Notice> awaiting_marker; // keyed by the number of the end marker
+    Notice noticing;                                 // being delivered
+    // Overfilled by the last handler; wait for its capacity before the next message
+    Address full_target;
 
-    std::uint64_t incarnation = 0; // counts those that have ended
+    std::uint64_t incarnation = 0; // the number of incarnations that have ended
     // Identifies the present incarnation to the functions that use its state. Made on demand.
     std::shared_ptr<void const> incarnation_token;
-    bool awaits_token = false; // a cancel token may call back into this one
+    bool awaits_token = false; // a CancelToken may call back into this cell
     OwnTimers timers;
 
     std::unique_ptr<CrashRecord> crashes;
     std::int64_t crash_window = 30'000; // milliseconds
 
-    std::shared_ptr<Scope> loose_tasks; // spawned outside of any nursery
-    Address acts_for;                   // a task speaks for the actor it was spawned by
+    std::shared_ptr<Scope> loose_tasks; // the tasks spawned outside any nursery
+    Address acts_for;                   // for a task, the actor that spawned it
 
     ColdState() = default;
     ColdState(ColdState const&) = delete;
     ColdState& operator=(ColdState const&) = delete;
 };
 
-// Grains and supervised actors: after a crash the next incarnation takes what waits in the mailbox.
+// Returns true for grains and supervised actors, whose next incarnation takes over the mailbox.
 inline bool comes_back(Cell const& cell) noexcept
 {
     return cell.cold_state != nullptr &&
@@ -122,7 +123,7 @@ inline bool is_interleaved(ColdState const& cold_state) noexcept
     return !cold_state.interrupted.empty() && cold_state.interrupted.back().by_message;
 }
 
-// The frames of this cell are about to be destroyed: its tasks end first.
+// Ends the cell's tasks. Call it before the cell's coroutine frames are destroyed.
 void end_tasks(ColdState& cold_state) noexcept;
 
 inline ColdState& cold_state_of(Cell& cell)

@@ -40,10 +40,10 @@ void Home::check(std::source_location where) const
 {
     Current const& now = this_thread();
     if (now.cell == nullptr) {
-        return; // a module-level value is being made
+        return; // a module-level value is being initialised
     }
     Strand const* const home = strand_ ? strand_.get() : now.cell->runtime->shared_variables.get();
-    // An actor that is being constructed has not entered its own yet.
+    // An actor that is being constructed has not entered its own strand yet.
     ColdState const* const cold_state = now.cell->cold_state;
     if (now.strand != home && (cold_state == nullptr || cold_state->strand.get() != home)) {
         panic("",

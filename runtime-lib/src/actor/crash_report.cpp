@@ -37,8 +37,8 @@ std::string handled_message(Cell const& cell)
     return kind.message_name == nullptr ? std::string() : kind.message_name(number);
 }
 
-// The crashes by this message within the window, this one included. An actor that is not
-// restarted crashes only once.
+// Records this crash, and returns how often the current message has crashed the actor within the
+// window. An actor that is not restarted can crash only once.
 std::size_t count_crash(Cell& cell)
 {
     if (!comes_back(cell)) {
@@ -76,7 +76,7 @@ void report_crash(Cell& cell, FailureText const& failure)
         line += ", handling " + message;
     }
     bool const traced = !failure.addresses.empty() && log.shows_backtrace(line);
-    bool const at_once = cell.runtime->executor() != nullptr; // no other threads there
+    bool const at_once = cell.runtime->executor() != nullptr; // an executor allows no other threads
     log.write(failure.level, traced && at_once ? line + backtrace_text(failure.addresses) : line);
     if (traced && !at_once) {
         write_backtrace_soon(log, "backtrace: " + name_of(cell), failure.addresses);

@@ -1,7 +1,7 @@
 #pragma once
-// The crash report: one line for the log that says who crashed, why, where, and while handling
-// what; a line more once the same message has crashed its actor three times within the
-// supervisor's window (poison). In the turn of the actor that crashed.
+// Logs a crash as one line with the actor, the error, its location and the message being handled. A
+// second line reports a poison message, which is a message that has crashed its actor three times
+// within the supervisor's window. Call it in the turn of the crashed actor.
 
 #include <cstdint>
 #include <map>
@@ -14,7 +14,7 @@
 
 namespace janus::detail {
 
-// The instants of crashes, by the number of the message.
+// The times of recent crashes in milliseconds, keyed by message number.
 struct CrashRecord : Pooled {
     std::map<std::uint8_t, std::vector<std::int64_t>> times;
 };

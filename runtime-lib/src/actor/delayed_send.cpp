@@ -16,9 +16,9 @@
 
 namespace janus::detail {
 
-// Held by the handles and, until it is handled, by the wheel or the envelope. The envelope carries
-// it where requests have their answer slot: so a mailbox drops what was cancelled, as it drops a
-// request that nobody waits for any more.
+// A scheduled message. Its handles own it, together with first the timer wheel and then the
+// envelope. The envelope carries it as its reply slot, so that a mailbox drops a cancelled message
+// in the same way as an abandoned request.
 class DelayedSend : public ReplySlot, private Timer {
 public:
     DelayedSend(Address to, Envelope* envelope)
@@ -57,22 +57,22 @@ public:
         }
         return timer;
     }
-    // Before it is started.
+    // Returns the name of the message's case. Call it before `start`.
     std::string_view message() const
     {
         return envelope_->operations->case_name(envelope_->payload());
     }
-    // Nobody but the caller holds it.
+    // Returns whether the caller is the only remaining owner.
     bool is_over() const noexcept { return owners.load(std::memory_order_acquire) == 1; }
 
 private:
     static void destroy(ReplySlot* slot) noexcept { delete static_cast<DelayedSend*>(slot); }
 
-    // Under the wheel's lock, and no longer linked; a wheel must not be entered again from here.
+    // Runs under the wheel's lock after the timer was unlinked, so it must not call into a wheel.
     static void fire(WheelEntry& timer) noexcept
     {
         auto& self = static_cast<DelayedSend&>(timer);
-        self.cell = nullptr; // so that its end does not disarm it
+        self.cell = nullptr; // keeps the destructor from disarming the timer
         if (self.armed_.exchange(false, std::memory_order_acq_rel)) {
             Envelope* const envelope = std::exchange(self.envelope_, nullptr);
             envelope->slot = reinterpret_cast<std::uintptr_t>(static_cast<ReplySlot*>(&self));
@@ -89,7 +89,7 @@ private:
 
 namespace {
 
-// A delayed message to itself, as the sending incarnation holds it.
+// An incarnation's handle to a delayed message that the actor sent to itself.
 class OwnDelayedSend final : public OwnTimer {
 public:
     explicit OwnDelayedSend(DelayedSend& sending) : sending_(sending)
@@ -114,7 +114,7 @@ void remember(Cell& cell, std::unique_ptr<OwnTimer> timer)
     }
 }
 
-// For a task, which acts for its actor.
+// Registers a task's delayed message with the task's actor, in that actor's turn.
 class Remember final : public Call {
 public:
     explicit Remember(DelayedSend& sending) : timer_(std::make_unique<OwnDelayedSend>(sending)) {}

@@ -1,6 +1,6 @@
 #pragma once
-// Names of a crash: the exit reason others see, the error `on_crash` gets, and the line of the
-// crash report.
+// Translates the exception of a crash into the exit reason that other actors see, the error that
+// `on_crash` gets, and the text of the crash report.
 
 #include <exception>
 #include <string>
@@ -16,25 +16,25 @@ struct FailureText {
     ExitReason reason;
     Error error;
     std::string text;
-    bool refused = false;              // the activation was not allowed: no crash
-    bool reported = false;             // by the actor it happened to
-    std::vector<void*> addresses = {}; // where a panic was thrown, the innermost first
-    LogLevel level = LogLevel::error;  // of the crash report
+    bool refused = false;              // an activation was refused, which is not a crash
+    bool reported = false;             // another actor has already logged the cause
+    std::vector<void*> addresses = {}; // the backtrace of a panic, innermost call first
+    LogLevel level = LogLevel::error;  // the level of the crash report
 };
 
-// A grain cannot be active here, which is nobody's mistake.
+// Thrown if a grain cannot be activated on this node. That is not an error in the program.
 class ActivationRefused : public EscapedError {
 public:
     using EscapedError::EscapedError;
 };
 
-// The log tells already why, once for all that crash of it.
+// An error whose cause was already logged once for all the actors that it crashes.
 class ReportedError : public EscapedError {
 public:
     using EscapedError::EscapedError;
 };
 
-// This actor ends because another one did, which has reported itself.
+// Ends this actor with the exit reason of another actor, whose end was already reported.
 struct PropagatedExit {
     ExitReason reason;
 };

@@ -16,7 +16,7 @@ LimitedTurn::LimitedTurn(std::uint32_t reductions)
 
 LimitedTurn::~LimitedTurn()
 {
-    // An incarnation that is destroyed runs no further round.
+    // Without cold state the actor is being destroyed, and there is no limit to restore.
     if (cell().cold_state != nullptr) {
         cell().cold_state->iterations = outer_limit_;
         cell().iterations_left.store(outer_left_, std::memory_order_relaxed);

@@ -27,7 +27,7 @@ bool is_running(Cell const& cell) noexcept
     return phase == Phase::running || phase == Phase::draining;
 }
 
-// For others, in the middle of a message.
+// Returns whether the actor is suspended in a handler, waiting for a reply or a task.
 bool waits_for_outcome(Cell const& cell) noexcept
 {
     return cell.waiter != nullptr && (cell.waiter->asks || cell.waiter->joins) && is_running(cell);
@@ -85,7 +85,7 @@ bool try_pending_callback(Cell& cell, ColdState& cold_state, Turn& outcome)
     Envelope* const envelope = cold_state.pending_callbacks.front();
     cold_state.pending_callbacks.erase(cold_state.pending_callbacks.begin());
     if (cell.waiter->receives) {
-        // It has given up waiting, so there is no circle any more.
+        // The outer handler has finished, so there is no cycle and the request can be queued.
         post_unlimited(address_of(cell), envelope);
         outcome = Turn::goes_on;
     } else {

@@ -1,7 +1,7 @@
 #pragma once
-// Interleaved: a message that an actor handles in the middle of another one, because that one waits
-// for its outcome (`@reentrant`). One at a time: what the outer message waits for is looked at when
-// the inner one is done. As steps of the cell's own turn.
+// An interleaved message is handled in the middle of another message that waits for its outcome
+// (`@reentrant`). The outer handler stays suspended until the inner handler is done. These
+// functions are steps of the cell's own turn.
 
 #include <janus/detail/message/address.hpp>
 
@@ -12,14 +12,16 @@ namespace janus::detail {
 struct ColdState;
 
 Turn begin_interleaved(Cell& cell, Envelope* envelope);
-// For what came while the actor did not yet wait for the outcome: false if it is too early still.
+// Handles the oldest request that arrived before the actor began to wait for its outcome. Returns
+// false if the actor is still not waiting, and otherwise sets `outcome`.
 bool try_pending_callback(Cell& cell, ColdState& cold_state, Turn& outcome);
-// Whether the cell waits where an interleaved run waits for its next message, and not in the middle
-// of one.
+// Returns whether an interleaved run is suspended at its top-level receive, as opposed to inside a
+// handler.
 bool is_between_interleaved(Cell const& cell, ColdState const& cold_state) noexcept;
-// At the run's receive; the message has been taken the second time.
+// Called at the receive of an interleaved run. The first call lets the run take its message, and
+// the second ends the run.
 Turn step_interleaved(Cell& cell, ColdState& cold_state);
-// Goes on with the interrupted message.
+// Resumes the interrupted behaviour.
 Turn resume_interrupted(Cell& cell);
 
 } // namespace janus::detail

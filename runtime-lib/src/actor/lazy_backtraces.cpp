@@ -36,13 +36,13 @@ public:
 
     void finish()
     {
-        std::unique_ptr<WorkThread> ending; // its destructor waits
+        std::unique_ptr<WorkThread> ending; // joins the thread after the lock is released
         LockGuard const guard(lock_);
         ending = std::move(thread_);
     }
 
 private:
-    // Of a storm of crashes the first ones say enough.
+    // In a storm of crashes, the first backtraces are enough to find the cause.
     static constexpr std::size_t max_waiting = 100;
 
     bool write_next()
@@ -65,12 +65,12 @@ private:
 
     Lock lock_;
     std::deque<Entry> waiting_;
-    std::unique_ptr<WorkThread> thread_; // from the first one on
+    std::unique_ptr<WorkThread> thread_; // started for the first backtrace
 };
 
 LazyBacktraces& lazy_backtraces()
 {
-    // Never destroyed: see `finish_backtraces`.
+    // The object is never destroyed. `finish_backtraces` stops its thread instead.
     static LazyBacktraces* const all = new LazyBacktraces;
     return *all;
 }

@@ -1,7 +1,7 @@
 #pragma once
-// Lazy backtraces: finding the lines of the first one reads the debug information of the program,
-// which takes some tenths of a second. Neither the restart of who crashed nor any other actor waits
-// for that: a thread of its own writes them, in the order of the crashes. Any thread.
+// Writes backtraces on a background thread, in the order of the crashes. The first backtrace takes
+// a few hundred milliseconds to read the debug information, and that must not delay the restart or
+// any other actor. Any thread may call these functions.
 
 #include <string>
 #include <vector>
@@ -10,10 +10,10 @@
 
 namespace janus::detail {
 
-// `heading`, a line, is written to the log with the functions below it, or not at all if none can
-// be named. The log must last until `finish_backtraces`.
+// Logs the line `heading` with the functions below it, or nothing if no function can be named. The
+// log must stay alive until `finish_backtraces` returns.
 void write_backtrace_soon(Log& log, std::string heading, std::vector<void*> addresses);
-// Returns when all are written. Before the program, or a log, ends.
+// Blocks until all backtraces are written. Call it before the program ends or a log is destroyed.
 void finish_backtraces();
 
 } // namespace janus::detail

@@ -21,7 +21,7 @@ public:
     void pause_before_next_message(Cell& sender, Address target) noexcept override
     {
         cold_state_of(sender).full_target = target;
-        end_turn_soon(sender); // the next receive then ends the step, and the turn looks
+        end_turn_soon(sender); // makes the next receive suspend, so that the turn checks the target
     }
     void abandon(Cell& cell) noexcept override { detail::abandon(cell); }
 };

@@ -1,11 +1,11 @@
 #pragma once
-// The life of actors, as the layers below call it; see lifecycle.hpp for its steps.
+// Provides the ActorLife through which the lower layers reach the steps in lifecycle.hpp.
 
 #include "message/actor_life.hpp"
 
 namespace janus::detail {
 
-// For every runtime; it has no state.
+// Returns a stateless object that all runtimes share.
 ActorLife& life_of_actors() noexcept;
 
 } // namespace janus::detail

@@ -73,7 +73,7 @@ Turn begin_running(Cell& cell)
     return Turn::goes_on;
 }
 
-// Unanswered, unlike `complete_message`.
+// Releases the request without acknowledging it, unlike `complete_message`.
 void release_request(std::uintptr_t request) noexcept
 {
     if (request == 0) {
@@ -104,13 +104,13 @@ void destroy_frames(Cell& cell) noexcept
     }
     cell.next = {};
     cell.waiter = nullptr;
-    // A handler that was receiving another message gives its own back.
+    // Destroying a handler in an inner receive has restored its outer request.
     release_request(std::exchange(cell.request, 0));
 }
 
 namespace {
 
-// Answers that the incarnation still owes are given with the error.
+// Destroys the frames. Requests that the incarnation has not completed fail with `owed`.
 void end_handlers(Cell& cell, AskError const* owed) noexcept
 {
     Current& now = current();
@@ -125,7 +125,7 @@ void end_handlers(Cell& cell, AskError const* owed) noexcept
     now.drop_reason = outer;
 }
 
-// The same, and its object is destroyed.
+// Like `end_handlers`, but also destroys the actor object.
 void destroy_incarnation(Cell& cell, AskError const* owed) noexcept
 {
     end_handlers(cell, owed);
@@ -138,7 +138,7 @@ void destroy_incarnation(Cell& cell, AskError const* owed) noexcept
     now.drop_reason = outer;
 }
 
-// The next incarnation knows nothing of them.
+// Clears the monitors, timers and pending requests that the next incarnation must not inherit.
 void reset_incarnation_state(Cell& cell)
 {
     ColdState& cold_state = *cell.cold_state;
@@ -217,7 +217,8 @@ Cell& open_down_cell(Runtime& runtime, Address supervisor)
 
 Turn start_incarnation(Cell& cell)
 {
-    cell.handled.store(0, std::memory_order_relaxed); // what on_start does is no message's fault
+    // A crash in on_start is not caused by a message
+    cell.handled.store(0, std::memory_order_relaxed);
     if (cell.body == nullptr) {
         ColdState& cold_state = cold_state_of(cell);
         return crash(cell, std::exchange(cold_state.construction_failure, nullptr));
@@ -225,7 +226,7 @@ Turn start_incarnation(Cell& cell)
     try {
         if (cell.body->handles_signals()) {
             set_phase(cell, Phase::running);
-            // It waits for signals only; what it has planned is counted as pending work.
+            // This body waits only for signals. Its scheduled work is counted as pending instead.
             cell.idleness.store(in_background, std::memory_order_relaxed);
             return static_cast<SignalBody&>(*cell.body).begin();
         }
@@ -242,7 +243,7 @@ Turn start_incarnation(Cell& cell)
 
 namespace {
 
-// Told to stop, the actor has given up waiting in the middle of a message, which ends with that.
+// Ends a message whose wait was cancelled because the actor was told to stop.
 Turn end_cancelled_by_stop(Cell& cell)
 {
     AskError const cancelled{AskError::Cancelled{}};
@@ -305,7 +306,7 @@ void run_between_messages(Cell& cell, Behaviour hook)
 Turn deliver_down(Cell& cell)
 {
     ColdState& cold_state = *cell.cold_state;
-    // The handler stays until the next notice: a coroutine of its own refers to it.
+    // Keep the handler until the next notification, because its coroutine refers to it.
     cold_state.noticing = std::move(cold_state.postponed.front());
     cold_state.postponed.pop_front();
     ColdState::Notice const& notice = cold_state.noticing;
@@ -381,7 +382,7 @@ Turn end_incarnation(Cell& cell, ExitReason const& reason)
 {
     Phase const phase = phase_of(cell);
     trace_actor(cell, TraceEvent::Kind::ended, &reason);
-    // An asker that is answered because of this end must not find the actor alive.
+    // Close the inbox first, so that a caller whose ask fails now does not see the actor as alive.
     if (!comes_back(cell) && (cell.inbox.load(std::memory_order_relaxed) & closed) == 0) {
         cell.inbox.fetch_or(closed, std::memory_order_acq_rel);
     }

@@ -1,6 +1,6 @@
 #pragma once
-// The life of an incarnation, as steps of the cell's own turn: start, run, stop, crash, end. Each
-// returns whether the cell still belongs to the turn; after false it must not be touched.
+// The steps in the life of an incarnation: start, run, stop, crash and end. They run in the cell's
+// own turn. After a step returns `Turn::over`, the caller must not touch the cell.
 
 #include <exception>
 
@@ -13,39 +13,39 @@ namespace janus::detail {
 
 enum class Turn : bool { over, goes_on };
 
-// A new cell, open for messages, in its first phase.
+// Prepares a new cell that accepts messages and is in the phase `starting`.
 Cell& open_cell(Runtime& runtime);
 Cell& open_cell(Cell& allocated);
 
-// A new cell that belongs to a supervisor; it keeps its messages until it is started.
+// Prepares a new cell for a supervisor's child. Messages queue up until the child is started.
 Cell& open_down_cell(Runtime& runtime, Address supervisor);
 
 Turn start_incarnation(Cell& cell);
 Turn root_ended(Cell& cell);
-// The stop marker has been reached: what is queued is handled, then the actor ends.
+// Called when the stop marker is reached. The actor handles its queued messages and then ends.
 void stop_was_requested(Cell& cell) noexcept;
-// From now on a new incarnation: it takes messages again.
+// Prepares the cell for a new incarnation, and makes it accept messages again.
 void reopen(Cell& cell) noexcept;
 Turn begin_stop(Cell& cell);
 /// Runs a hook in place of the behaviour, which waits for a message and continues afterwards.
 void run_between_messages(Cell& cell, Behaviour hook);
-// Runs on_down for the first of the actors whose end it has not been told yet.
+// Runs on_down, or the monitor's handler, for the oldest pending notification.
 Turn deliver_down(Cell& cell);
 Turn crash(Cell& cell, std::exception_ptr const& failure);
-// Ends the incarnation: frames and object are destroyed, everybody who wants to know is told.
+// Destroys the incarnation's frames and object, and notifies its monitors, links and supervisor.
 Turn end_incarnation(Cell& cell, ExitReason const& reason);
-// Fires its monitors and links.
+// Notifies the cell's monitors and links, and removes them.
 void notify_watchers(Cell& cell, ExitReason const& reason);
-// The actor is gone for good.
+// Ends the actor permanently and releases its cell.
 Turn dispose(Cell& cell, ExitReason const& reason);
 
-// Its coroutines and tasks end where they are; the object stays.
+// Destroys the cell's coroutines and tasks where they are suspended, but keeps the actor object.
 void destroy_frames(Cell& cell) noexcept;
-// Destroys the frames and the object of a cell that is not running and cannot be; it is then to be
-// killed.
+// Destroys the frames and the object of a cell that cannot be running. The caller must kill the
+// cell afterwards.
 void destroy_now(Cell& cell) noexcept;
 
-// After the threads have stopped: destroys what is left without running hooks.
+// Destroys a remaining actor without running its hooks. Call it after the threads have stopped.
 void abandon(Cell& cell) noexcept;
 
 } // namespace janus::detail

@@ -15,7 +15,7 @@ bool NameRegistry::add(std::string const& name, Address address, Protocols proto
     LockGuard guard(lock_);
     auto const found = entries_.find(name);
     bool const taken = found != entries_.end() && is_alive(found->second.address);
-    if (taken && found->second.address != address) { // a restarted actor says its name again
+    if (taken && found->second.address != address) { // a restarted actor may register again
         return false;
     }
     if (entries_.size() >= next_sweep_) {

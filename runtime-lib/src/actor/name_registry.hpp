@@ -1,5 +1,5 @@
 #pragma once
-// NameRegistry: the names of one system's actors. Any thread may use it.
+// NameRegistry maps names to the actors of one system. Any thread may use it.
 
 #include <cstddef>
 #include <map>
@@ -13,7 +13,7 @@ namespace janus::detail {
 
 class NameRegistry {
 public:
-    // False if a living actor has the name.
+    // Returns false if another living actor has the name.
     bool add(std::string const& name, Address address, Protocols protocols);
     void remove(std::string const& name);
     Address find(std::string const& name, Protocols const& protocols) const;
@@ -26,7 +26,7 @@ private:
 
     mutable Lock lock_;
     std::map<std::string, Entry> entries_;
-    std::size_t next_sweep_ = 64; // entries; then those of actors that are gone make room
+    std::size_t next_sweep_ = 64; // size at which the entries of dead actors are removed
 };
 
 } // namespace janus::detail

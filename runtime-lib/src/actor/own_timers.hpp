@@ -1,7 +1,7 @@
 #pragma once
-// OwnTimers: the delayed messages of an actor to itself. They belong to the incarnation that sent
-// them: after a crash, a restart or a grain's sleep none arrives any more, also if it waits in the
-// mailbox already. A grain that moves takes them along. Only in the actor's own turn.
+// OwnTimers tracks the delayed messages that an actor sends to itself. They belong to the sending
+// incarnation, so after a crash, restart or deactivation they are cancelled, even if they are
+// already in the mailbox. They migrate with a grain. Use them only in the actor's own turn.
 
 #include <algorithm>
 #include <cstddef>
@@ -15,16 +15,16 @@
 
 namespace janus::detail {
 
-// A delayed message that is on no wheel.
+// A delayed message that was removed from its timer wheel. `due` is in milliseconds.
 struct SuspendedTimer {
     OwnedEnvelope envelope;
     std::int64_t due = 0;
 };
 
-// It becomes one of the actor's own. Any thread.
+// Schedules the message again as one of the actor's own timers. Any thread may call it.
 void resume_timer(Address actor, SuspendedTimer timer);
 
-// A delayed message, as its sender holds it.
+// The sender's handle to a delayed message.
 class OwnTimer {
 public:
     OwnTimer() = default;
@@ -32,12 +32,13 @@ public:
     OwnTimer& operator=(OwnTimer const&) = delete;
     virtual ~OwnTimer() = default;
 
-    // The message is taken back, unless it is being handled or has been.
+    // Withdraws the message, unless its handler has already started.
     virtual void cancel() noexcept = 0;
     virtual bool is_over() const noexcept = 0;
-    // Without an envelope if it has fired or was cancelled.
+    // Removes the timer from its wheel. The result has no envelope if it has fired or was
+    // cancelled.
     virtual SuspendedTimer suspend() noexcept = 0;
-    // The name of its case.
+    // The name of the message's case.
     std::string_view message;
     bool was_resumed = false;
 };
@@ -56,7 +57,7 @@ public:
     {
         return std::ranges::all_of(timers_, [](auto const& timer) { return timer->is_over(); });
     }
-    // Of those that were set on this node.
+    // Returns the message names of the timers that were set on this node.
     std::vector<std::string_view> messages() const
     {
         std::vector<std::string_view> names;
@@ -67,7 +68,7 @@ public:
         }
         return names;
     }
-    // Those with one of these messages are cancelled instead.
+    // Suspends and returns all timers, but cancels instead those whose message is in `names`.
     std::vector<SuspendedTimer> suspend_all_but(std::vector<std::string_view> const& names)
     {
         std::vector<SuspendedTimer> suspended;

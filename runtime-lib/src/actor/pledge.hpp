@@ -1,18 +1,19 @@
 #pragma once
-// The library's functions ask here before they do what an actor may have pledged not to.
+// Library functions call `require` before an operation that a pledge can forbid.
 
 #include <janus/detail/message/pledge.hpp>
 #include <janus/values/panic.hpp>
 
 namespace janus::detail {
 
-// Ends the actor; nothing catches it but what catches panics.
+// A panic that ends the actor with the exit reason `pledge`.
 class PledgeBroken : public Panic {
 public:
     using Panic::Panic;
 };
 
-// Throws PledgeBroken if the running actor gave it up. Threads that run no actor may do anything.
+// Throws PledgeBroken if the running actor has renounced the ability. Threads that run no actor are
+// not restricted.
 void require(Pledge::Ability ability);
 
 } // namespace janus::detail

@@ -1,6 +1,6 @@
 #pragma once
-// Scope: an open nursery as the cell that opened it sees it. The scopes of a cell are a stack, the
-// innermost first. Only the cell's own turn touches the stack.
+// A Scope is an open nursery as seen by the cell that opened it. A cell's scopes form a stack,
+// innermost first, which only the cell's own turn touches.
 
 #include <cstdint>
 
@@ -8,14 +8,15 @@
 
 namespace janus::detail {
 
-// Cancelled: its tasks and its block are to give up.
+// Cancelling a scope cancels both its tasks and its block.
 class Scope : public Cancellable {
 public:
     virtual ~Scope() = default;
 
-    // The block's frames are about to be destroyed: no task may go on with what they hold.
+    // Ends the tasks because the block's frames, which they may refer to, are about to be
+    // destroyed.
     virtual void abandon() noexcept = 0;
-    // Its tasks lose their patience like the cell itself, see `begin_stop_grace`.
+    // Passes the cell's stop deadline on to the tasks; see `begin_stop_grace`.
     virtual void notify_stop(std::int64_t limit) = 0;
 
     Scope* outer = nullptr;

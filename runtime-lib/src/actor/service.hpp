@@ -1,6 +1,6 @@
 #pragma once
-// Service: a cell of the runtime's own, which works whenever it has been woken and has work. Nobody
-// signals or stops it; it lasts as long as its node.
+// A Service is a cell of the runtime itself, which runs whenever it is woken and has work. It
+// refuses all signals and lives as long as its node.
 
 #include "actor/signal_body.hpp"
 #include "message/runtime.hpp"
@@ -20,7 +20,7 @@ public:
     }
 };
 
-// Any thread.
+// Creates and schedules a service. Any thread may call it.
 template <class S, class... Arguments> S& start_service(Runtime& runtime, Arguments&... arguments)
 {
     Cell& cell = open_cell(runtime);

@@ -1,6 +1,6 @@
 #pragma once
-// SignalBody: the inside of a cell that runs no coroutine but handles signals itself, such as a
-// supervisor.
+// SignalBody is the body of a cell, such as a supervisor, that handles signals itself and runs no
+// coroutine.
 
 #include <memory>
 
@@ -17,10 +17,10 @@ public:
 
     bool handles_signals() const noexcept final { return true; }
     Behaviour run() final { return {}; }
-    // The first step of its life.
+    // Runs once, in the cell's first turn.
     virtual Turn begin() = 0;
     virtual Turn handle(std::unique_ptr<Signal> signal) = 0;
-    // Between signals: whether there is something to do, and doing it.
+    // When no signal is pending, the turn calls `work` as long as `has_work` returns true.
     virtual bool has_work() noexcept = 0;
     virtual Turn work() = 0;
 

@@ -42,7 +42,7 @@ Turn stop_by_request(Cell& cell, Signal& signal)
     // Without its marker the request was meant for an incarnation that has ended already.
     if (cold_state.stop_requested) {
         cold_state.exit_reason = signal.reason;
-    } else if (phase != Phase::draining) { // else it has stopped itself, without a clock
+    } else if (phase != Phase::draining) { // an actor that stopped itself drains without a marker
         return Turn::goes_on;
     }
     std::int64_t const due = now_milliseconds(cell) + cell.runtime->shutdown_milliseconds();
@@ -82,11 +82,11 @@ void add_link(Cell& cell, Address other)
 Turn linked_exit(Cell& cell, Signal& signal)
 {
     ColdState& cold_state = cold_state_of(cell);
-    // One that was linked with an earlier incarnation, or not any more, is nothing to us.
+    // Ignore the exit if the link was removed or belonged to an earlier incarnation.
     if (std::erase(cold_state.links, signal.from) == 0) {
         return Turn::goes_on;
     }
-    // A link with a child that waits for its restart has nobody to end.
+    // A child that waits for its restart has no incarnation to end.
     if (cell.phase.load(std::memory_order_relaxed) == Phase::down) {
         return Turn::goes_on;
     }
@@ -101,7 +101,7 @@ Turn linked_exit(Cell& cell, Signal& signal)
     return end_incarnation(cell, signal.reason);
 }
 
-// Each monitor tells once, and only the incarnation that made it.
+// A monitor fires once, and only for the incarnation that created it.
 void monitored_ended(Cell& cell, Signal& signal)
 {
     ColdState& cold_state = cold_state_of(cell);
@@ -120,7 +120,7 @@ void marker_reached(Cell& cell, std::uint64_t marker)
     }
     if (auto const due = cell.cold_state->awaiting_marker.extract(marker)) {
         cell.cold_state->postponed.push_back(std::move(due.mapped()));
-        // A handler that runs now goes on to no further message.
+        // Make the turn deliver the notification before it takes another message.
         if (cell.messages_left.load(std::memory_order_relaxed) > 1) {
             cell.messages_left.store(1, std::memory_order_relaxed);
         }
@@ -146,7 +146,7 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
     case What::halt:
         return halt(cell, *signal);
     case What::notify_stop:
-        // A grain that sleeps has stopped already.
+        // An inactive grain has already stopped.
         if (cell.phase.load(std::memory_order_relaxed) != Phase::asleep) {
             begin_stop_grace(cell, signal->due);
         }
@@ -203,7 +203,8 @@ Turn handle_signals(Cell& cell)
         oldest = newest;
         newest = following;
     }
-    // Else a peer that forwards many would seem to compute, and worth a core of its own.
+    // Count signals as messages. Otherwise a peer that forwards many messages would look CPU-bound,
+    // and the scheduler would give it its own core.
     if (Worker* const worker = current().worker) {
         worker->count_messages(count - 1); // the first counts as the turn
     }
@@ -223,8 +224,8 @@ Turn handle_signals(Cell& cell)
     return Turn::goes_on;
 }
 
-// An actor that stops itself and has nothing queued needs neither marker nor clock: it ends when
-// this message is done.
+// As a fast path, an actor that stops itself with an empty mailbox needs neither a stop marker nor
+// a timer. It ends when the current message is done.
 void stop_running(ExitReason reason)
 {
     Cell& cell = current_cell();

@@ -1,5 +1,5 @@
 #pragma once
-// Signals, handled as steps of the cell's own turn.
+// Handles signals as steps of the cell's own turn.
 
 #include <memory>
 
@@ -8,9 +8,9 @@
 
 namespace janus::detail {
 
-// All that have come.
+// Handles all pending signals in the order in which they were posted.
 Turn handle_signals(Cell& cell);
-// The effect of a signal on any cell.
+// Applies the default handling of a signal.
 Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal);
 
 } // namespace janus::detail

@@ -13,8 +13,8 @@ namespace janus::detail {
 
 namespace {
 
-// An actor that has slept since it was told is ended by its limit, and not just before.
-constexpr std::int64_t min_gain_ms = 10; // milliseconds
+// A wait is not cancelled this close to the limit, because the limit is about to end the actor.
+constexpr std::int64_t min_gain_ms = 10;
 
 std::int64_t allowance(StopGrace const& stop_grace, WaitsFor what, bool is_stopping) noexcept
 {

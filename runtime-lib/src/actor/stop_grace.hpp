@@ -1,10 +1,9 @@
 #pragma once
-// Patience: what an actor that is told to stop still waits for. It finishes the message it is
-// handling, but others may take as long as they please to answer: a wait for them is cancelled once
-// it has lasted for `StopGrace::max_wait_for_others_ms`. A sleep may take all the time the actor
-// has. Whoever stops many actors one after the other announces that to all, and how long they wait
-// counts from then on: they lose their patience together. Only on the cell's own turn, unless said
-// otherwise.
+// StopGrace limits the waits of an actor that was told to stop. The actor finishes its current
+// message, but a wait for other actors is cancelled after `max_wait_for_others_ms`, because they
+// could take arbitrarily long. A sleep may use the whole grace period. A caller that stops many
+// actors in sequence first announces the stop to all of them, so that their waits time out
+// concurrently. Call these functions in the cell's own turn unless they say otherwise.
 
 #include <cstdint>
 #include <exception>
@@ -19,27 +18,28 @@ namespace janus::detail {
 struct ColdState;
 
 struct StopGrace : Pooled {
-    static constexpr std::int64_t max_wait_for_others_ms = 500; // milliseconds
+    static constexpr std::int64_t max_wait_for_others_ms = 500;
     static constexpr std::int64_t none = -1;
 
-    std::int64_t limit = none; // the instant when the actor, told to stop, is ended anyhow
-    std::int64_t time = none;  // from being told until then
-    std::int64_t since = none; // when the present wait began, or the stop was announced
+    std::int64_t limit = none; // the time in milliseconds at which the actor is killed
+    std::int64_t time = none;  // the length of the grace period in milliseconds
+    std::int64_t since = none; // when the current wait began, or when the stop was announced
     Timer timer;
 };
 
-// The actor and its tasks are told to stop, and ended at `limit`. `StopGrace::none`: that is
-// announced to them.
+// Tells the actor and its tasks that they will be killed at `limit`. With `StopGrace::none`, it
+// only announces that a stop will come.
 void begin_stop_grace(Cell& cell, std::int64_t limit);
-// The same for any actor, on any thread.
+// Makes another actor call `begin_stop_grace`. Any thread may call it.
 void post_stop_notice(Address to, std::int64_t limit);
-// A stop will come, once others have ended. An actor that waits for a message need not know.
+// Announces that the actor will be stopped after others have ended. Idle actors are skipped.
 void announce_stop(Address to);
-// Told to stop. Null is allowed.
+// Returns whether the actor was told to stop. The cell may be null.
 bool has_stop_deadline(Cell const* cell) noexcept;
-// The cell waits, and has a Patience; true if the wait is to be cancelled.
+// Returns true if the cell's current wait must be cancelled, and otherwise may arm a timer for the
+// next check. The cell must be waiting and have a StopGrace.
 bool poll_stop_grace(Cell& cell, ColdState& cold_state) noexcept;
-// A message ended with this because what it waited for was cancelled so: that is no crash.
+// Returns whether `failure` comes from a wait that the stop has cancelled, which is not a crash.
 bool was_cancelled_by_stop(Cell const& cell, std::exception_ptr const& failure) noexcept;
 
 } // namespace janus::detail

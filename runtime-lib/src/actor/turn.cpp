@@ -44,7 +44,8 @@ void requeue(Cell& cell) noexcept
     }
 }
 
-// The usual case of `park` after a message: nothing has come since. False: nothing has been done.
+// The fast path of `park`, for an inbox that holds only the in-place message. Returns false, and
+// changes nothing, if anything has arrived since.
 [[gnu::always_inline]] inline bool park_after_in_place(Cell& cell, InboxTag how) noexcept
 {
     Envelope* const in_place = std::exchange(cell.in_place, nullptr);
@@ -63,7 +64,7 @@ void requeue(Cell& cell) noexcept
     return true;
 }
 
-// True: the cell is parked, and may already run on another thread.
+// Returns true if the cell was parked. It may then already be running on another thread.
 bool park(Cell& cell, InboxTag how) noexcept
 {
     settle_consumed(cell);
@@ -99,7 +100,7 @@ Turn park_or_continue(Cell& cell, bool receives) noexcept
     return park(cell, receives ? receiving : waiting) ? Turn::over : Turn::goes_on;
 }
 
-// A grain passes here before each wait. False: the turn takes `outcome` instead of going on.
+// Consults a grain's activation before each wait. Returns false if the step ends with `outcome`.
 bool settle_grain(Cell& cell, ColdState& cold_state, Turn& outcome)
 {
     using Wait = Activation::Wait;
@@ -136,7 +137,7 @@ bool settle_grain(Cell& cell, ColdState& cold_state, Turn& outcome)
     return true;
 }
 
-// The handler asks others for somebody who has given up meanwhile.
+// Returns whether the caller of the request being handled has abandoned it.
 bool is_request_abandoned(Cell& cell) noexcept
 {
     if ((cell.cold_state != nullptr && cell.cold_state->shields > 0) ||
@@ -150,19 +151,21 @@ bool is_request_abandoned(Cell& cell) noexcept
     if (slot == nullptr) {
         return false;
     }
-    // The asker gives up, then looks whom to wake; we do it in the other order.
+    // The caller sets `abandoned` and then reads `handler`. Using the opposite order here ensures
+    // that at least one side sees the other's write.
     slot->handler.exchange(&cell, std::memory_order_seq_cst);
     return slot->is_abandoned();
 }
 
-// Then its turns have exactly so many rounds.
+// Returns whether `@reductions` applies, in which case a turn is never extended.
 bool has_own_limit(Cell const& cell) noexcept
 {
     return cell.kind.load(std::memory_order_relaxed)->has_own_iteration_limit ||
            (cell.cold_state != nullptr && cell.cold_state->iterations != 0);
 }
 
-// In the middle of a message. No wait: nothing is stored or sent, no task of the actor goes on.
+// Yields in the middle of a message. This does not count as a wait, so nothing is committed or
+// released, and no task on the actor's strand runs meanwhile.
 Turn yield_turn(Cell& cell)
 {
     Current& now = this_thread();
@@ -216,19 +219,19 @@ Turn resume(Cell& cell)
         requeue(cell);
         return Turn::over;
     }
-    // At once: a signal in between could drop the message that was found.
+    // Resume at once, because handling a signal first could drop the message that was found.
     cell.waiter = nullptr;
     return resume(cell);
 }
 
-// Looking for a message drops the end markers before it, and each leaves a signal.
+// Checking for a message drops the end markers ahead of it, and each of them posts a signal.
 bool has_reached_end_marker(Cell& cell) noexcept
 {
     has_message(cell);
     return cell.signals.load(std::memory_order_relaxed) != nullptr;
 }
 
-// The behaviour waits: go on if what it waits for is there.
+// Handles a suspended behaviour, and resumes it if its condition is met.
 Turn wait_step(Cell& cell)
 {
     Waiter const& waiter = *cell.waiter;
@@ -297,7 +300,7 @@ Turn step_asleep(Cell& cell, Activation& grain)
     }
 }
 
-// Apart from the messages of an actor that has nothing but messages.
+// Performs one step of any kind. Plain messages take the faster `take_messages` instead.
 [[gnu::noinline]] Turn step(Cell& cell)
 {
     if (cell.signals.load(std::memory_order_acquire) != nullptr) [[unlikely]] {
@@ -323,8 +326,8 @@ Turn step_asleep(Cell& cell, Activation& grain)
     return park_or_continue(cell, false);
 }
 
-// The usual turn, in one loop: an actor that has nothing but messages takes one after the other.
-// `over`: the cell is no longer this turn's; `goes_on`: a step of another kind comes next.
+// The fast path of a turn, for an actor without cold state that only receives messages. Returns
+// `over` if the turn has ended, and `goes_on` if `step` must run next.
 [[gnu::always_inline]] inline Turn take_messages(Cell& cell)
 {
     while (cell.cold_state == nullptr && cell.waiter != nullptr && cell.waiter->ready == nullptr &&
@@ -366,13 +369,13 @@ Turn step_asleep(Cell& cell, Activation& grain)
     return Turn::goes_on;
 }
 
-// False: another turn of the strand is running; the cell comes back when that one is over.
+// Returns false if another turn is in the strand. The cell is then scheduled again after that turn.
 bool enter_strand(Cell& cell, Strand* strand, Current& now) noexcept
 {
     if (strand == nullptr) {
         return true;
     }
-    // Kept for this turn: the cell's own hold may end with the cell.
+    // Hold a reference for this turn, because the cell may end and release its own.
     strand->keep();
     if (!strand->enter(cell)) {
         strand->drop();
@@ -414,14 +417,15 @@ void run_turn(Cell& cell, TurnLimits limits) noexcept
     now.consumed = Consumption{0, kind.limits.slack};
     now.sent_to_few = 0;
     std::uint16_t iterations = kind.iterations;
-    // One that is to end finishes its message but takes no further one.
+    // A halting actor finishes its current message but takes no further message.
     bool single = cell.phase.load(std::memory_order_relaxed) == Phase::halting;
     if (cell.cold_state != nullptr) [[unlikely]] {
         if (cell.cold_state->iterations != 0) {
             iterations = cell.cold_state->iterations;
         }
         if (cell.cold_state->grain != nullptr) {
-            // One message per step: each ends with a commit, until then its effects are held back.
+            // A grain takes one message per step, because each message ends with a commit. Its
+            // effects are held back until that commit.
             single = true;
             now.effects = cell.cold_state->grain->effects();
         }

@@ -1,7 +1,7 @@
 #pragma once
-// The turn of an actor: it handles messages until it waits, or has had its share. The way down from
-// here: turn.cpp takes messages (message/receiving.cpp), signals (signals.cpp) and the steps of an
-// actor's life (lifecycle.cpp).
+// In a turn, an actor handles messages until it must wait or has used up its budget. turn.cpp
+// drives the receiving of messages (message/receiving.cpp), the handling of signals (signals.cpp)
+// and the steps of the actor's life (lifecycle.cpp).
 
 #include <cstdint>
 
@@ -14,17 +14,17 @@ inline constexpr std::uint8_t turn_budget = 250; // messages
 
 struct TurnLimits {
     std::uint8_t messages = turn_budget;
-    std::uint16_t iterations = 0xffff; // the actor's own limit holds too
+    std::uint16_t iterations = 0xffff; // the actor's own limit also applies
 };
 
 // Runs the cell until it waits or one of the limits is reached.
 void run_turn(Cell& cell, TurnLimits limits = {}) noexcept;
-// Runs one turn after the other, until the runtime has none for this worker. On its thread.
+// Runs turns on the worker's thread until that thread must end.
 void run_turns(Runtime& runtime, Worker& worker);
 
-// The running cell's strand; it has one from now on and is inside.
+// Returns the strand of the running cell. If the cell has none, creates one and enters it.
 Strand& own_strand(Cell& cell);
-// The one that the thread is inside of.
+// Leaves the strand that this thread has entered.
 void leave_strand(Current& now) noexcept;
 
 } // namespace janus::detail
