@@ -1,6 +1,6 @@
 #pragma once
-// ActorLife: what the way of a message asks of the layer that knows how actors live and end. None
-// of it is on the usual way.
+// ActorLife is the interface through which message delivery calls the actor layer above it. None of
+// these calls is on the fast path.
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/cell.hpp>
@@ -11,16 +11,16 @@ namespace janus::detail {
 
 class ActorLife {
 public:
-    // Takes turns from the runtime until it has none for this worker, on the worker's thread.
+    // Runs turns on the worker's thread until that thread must end.
     virtual void run_turns(Runtime& runtime, Worker& worker) = 0;
-    // In the cell's turn: the stop marker has been reached. What is queued is handled, then the
-    // actor ends.
+    // Called in the cell's turn when the stop marker is reached. The actor handles its queued
+    // messages and then ends.
     virtual void stop_was_requested(Cell& cell) noexcept = 0;
-    // Whether the running actor ends because it was told to, and not because of a fault.
+    // Returns whether the running actor is ending because it was told to stop, and not by a crash.
     virtual bool is_told_to_stop(Cell const& cell) noexcept = 0;
-    // The running actor has overfilled the target.
+    // Called when the running actor has overfilled the mailbox of `target`.
     virtual void pause_before_next_message(Cell& sender, Address target) noexcept = 0;
-    // After the threads have stopped: destroys what is left without running hooks.
+    // Destroys a remaining actor without running its hooks. Call it after the threads have stopped.
     virtual void abandon(Cell& cell) noexcept = 0;
 
 protected:

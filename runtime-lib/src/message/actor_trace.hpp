@@ -1,5 +1,5 @@
 #pragma once
-// Tells the tracer, if there is one, what an actor does.
+// Reports the events of an actor to the tracer, if there is one.
 
 #include <string_view>
 

@@ -12,7 +12,7 @@ bool is_alive(Address address) noexcept
         return false;
     }
     if (address.cell->generation.load(std::memory_order_acquire) != address.generation) {
-        // Whether an actor on another node has ended, only that node knows.
+        // Only its own node knows whether a remote actor has ended, so assume that it is alive.
         return address.is_grain() || (is_elsewhere(address) && !is_node_lost(address));
     }
     return (address.cell->inbox.load(std::memory_order_acquire) & closed) == 0;
@@ -26,7 +26,7 @@ Address present_address(Address grain, bool for_message) noexcept
 
 Pid pid_of(Address address) noexcept
 {
-    // Each node numbers the grains it knows by itself, since they move.
+    // Grains migrate, so each node assigns its own numbers to the grains that it knows.
     bool const is_foreign = is_elsewhere(address) && !address.is_grain();
     return Pid{address.number, is_foreign ? address.cell->runtime->nodes->home_of(address) : 0};
 }

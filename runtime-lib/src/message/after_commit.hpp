@@ -1,6 +1,6 @@
 #pragma once
-// AfterCommit: work that lies among the answers that a grain holds back until its commit, and is
-// done when they go out. The EffectBuffer owns it.
+// AfterCommit is a callback disguised as a held reply, so that it runs when a grain's commit
+// releases the turn's effects. The EffectBuffer owns it.
 
 #include <functional>
 #include <utility>

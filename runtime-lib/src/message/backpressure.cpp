@@ -17,14 +17,14 @@ bool is_waited_for(Cell const& cell) noexcept
     return cell.backpressure.load(std::memory_order_seq_cst);
 }
 
-// For one free place it would not pay to wake all that wait, and the nearest would always get it.
+// Waking all senders for one free place would be wasteful, and the same sender would always win.
 bool is_half_empty(Cell const& cell) noexcept
 {
     MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
     auto const is_low = [&limits](Level level) {
         return messages_of(level) <= limits.messages / 2 && weight_of(level) <= limits.weight / 2;
     };
-    // The newest envelope lies in its sender's cache, so it is read only if it matters.
+    // The newest envelope is in its sender's cache, so read it only if it affects the result.
     Level const taken = cell.backlog.load(std::memory_order_relaxed);
     return is_low(taken) && is_low(taken + inbox_level(cell.inbox.load(std::memory_order_acquire)));
 }
@@ -67,13 +67,14 @@ bool capacity_or_wait(Cell& sender, Address target) noexcept
     if (has_capacity(target) || !pauses_for(&sender, target)) {
         return true;
     }
-    // Only now: let go earlier, they could fill its mailbox again before it waits, time after time.
+    // Release our own senders only now. If they were released earlier, they could keep refilling
+    // this mailbox, and this actor would never wait.
     if (is_waited_for(sender) && is_half_empty(sender)) {
         sender.runtime->release_waiting_senders(sender);
     }
     sender.runtime->add_waiting_sender(*target.cell, sender);
-    // Meanwhile the target may have made room, or have begun to wait for this one. A wake-up that
-    // comes twice does no harm.
+    // Recheck, because the target may meanwhile have gained capacity or begun to wait for this
+    // sender. A redundant wake-up is harmless.
     return has_capacity(target) || is_waited_for(sender);
 }
 
@@ -87,8 +88,8 @@ void pause_before_next_message(Address target) noexcept
 
 void release_senders(Cell& target) noexcept
 {
-    // Under sanitizers a message counts before it is refused, so even an empty mailbox may look
-    // full for a moment.
+    // Sanitizer builds count a message before refusing it, so even an empty mailbox may look full
+    // for a moment.
     bool const is_empty = JANUS_SANITIZED && target.queue == nullptr &&
                           newest(target.inbox.load(std::memory_order_seq_cst)) == nullptr;
     if (is_empty || target.phase.load(std::memory_order_relaxed) == Phase::dead ||

@@ -1,29 +1,29 @@
 #pragma once
-// Backpressure: how senders wait while a mailbox is full. A sender never begins to wait while it
-// has senders waiting itself, so no cycle can close: it works off half of its mailbox, then
-// lets them go. Nor does one wait that sends to itself.
+// Backpressure makes senders wait while a mailbox is full. To prevent deadlock, an actor never
+// starts to wait while other senders wait for it. It first works off half of its mailbox and
+// releases them. An actor that sends to itself never waits.
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/cell.hpp>
 
 namespace janus::detail {
 
-// The sender has overfilled the target. True if it is to wait for room. If it must not because
-// the target waits for it, it counts as waiting all the same: both go on, or the target would lie
-// still and be flooded.
+// Returns whether a sender that has overfilled the target must wait for capacity. If it must not,
+// because the target is waiting for this sender, the target is woken too. Otherwise the target
+// would stay paused while it is flooded.
 bool pauses_for(Cell const* sender, Address target) noexcept;
 
-// The mailbox can take a message without going over its limit, or nobody is there any more.
+// Returns whether the mailbox can take `more` within its limits, or the actor is gone.
 bool has_capacity(Address address, Level more = one_message) noexcept;
-// True: there is room, or the sender must not wait. False: it is woken when there is some.
+// Returns true if the target has capacity or the sender must not wait. Otherwise registers the
+// sender to be woken when there is capacity.
 bool capacity_or_wait(Cell& sender, Address target) noexcept;
-// After a plain send that overfilled its target.
+// Called after a plain send has overfilled its target.
 void pause_before_next_message(Address target) noexcept;
-// From the target's turn: its queue has been emptied, or it is gone.
+// Wakes the waiting senders if the target has capacity or is gone. Call it in the target's turn.
 void release_senders(Cell& target) noexcept;
-// The same where there may be none. A sender that found no room looks again after saying that it
-// waits, and the target looks here after showing what it has taken; so one of the two sees the
-// other.
+// Calls `release_senders` if any sender waits. A sender registers and then rechecks the level,
+// while the target publishes its level and then checks here, so no wake-up is lost.
 inline void release_waiting(Cell& target) noexcept
 {
     if (target.backpressure.load(std::memory_order_seq_cst)) [[unlikely]] {

@@ -36,7 +36,7 @@ bool closes_cycle(ReplySlot const& request, Address to) noexcept
     ReplySlot const* link = &request;
     while (!was_made_by(*link, to)) {
         link = link->parent;
-        // An asker that has its answer does not wait any more.
+        // A caller that already has its reply is no longer waiting.
         if (link == nullptr || link->has_reply()) {
             return false;
         }
@@ -63,7 +63,7 @@ String cycle_text(ReplySlot const& request, Address to)
 bool is_reentrant(Cell const& cell, Envelope& envelope) noexcept
 {
     auto const messages = cell.kind.load(std::memory_order_relaxed)->reentrant;
-    // While it starts or stops its state is not all there.
+    // The state of a starting or stopping actor is incomplete.
     if (messages.empty() || cell.phase.load(std::memory_order_relaxed) != Phase::running) {
         return false;
     }

@@ -1,7 +1,7 @@
 #pragma once
-// CallChain: who asks whom. A request that would come back to an actor that waits for its outcome
-// could never be answered; it is refused at once, and says how it came about. Only in the turn of
-// the actor that asks.
+// Deadlock detection along the call chain. A request to an actor that is waiting for that request's
+// outcome could never complete, so it fails at once with a description of the cycle. Call these
+// functions in the turn of the asking actor.
 
 #include <cstdint>
 #include <utility>
@@ -12,11 +12,11 @@
 
 namespace janus::detail {
 
-// A share of a request, for a cell that does not handle it but runs because of it: a grain that it
-// wakes up, a child that it starts. What that cell asks belongs to the chain.
+// Shares a request with a cell that runs because of it without handling it, such as a grain that it
+// activates or a child that it starts. That cell's requests then belong to the call chain.
 class RequestShare {
 public:
-    // Null is allowed.
+    // The request may be null.
     explicit RequestShare(ReplySlot* request) noexcept : request_(request)
     {
         if (request_ != nullptr) {
@@ -32,7 +32,7 @@ public:
         }
     }
 
-    // Until it takes its first message, or ends, the cell holds the share.
+    // Passes the share to the cell, which holds it until it takes its first message or ends.
     void give_to(Cell& cell) noexcept
     {
         cell.request = reinterpret_cast<std::uintptr_t>(std::exchange(request_, nullptr));
@@ -42,14 +42,14 @@ private:
     ReplySlot* request_;
 };
 
-// Whether the actor at `to` waits, through others, for what the asker of this request does.
+// Returns whether the actor `to` waits, directly or indirectly, for the sender of this request.
 bool closes_cycle(ReplySlot const& request, Address to) noexcept;
-// `Bank <4> -> Account <5> -> Bank <4>`, for a request that does.
+// Describes the cycle that the request closes, as in `Bank <4> -> Account <5> -> Bank <4>`.
 String cycle_text(ReplySlot const& request, Address to);
 
-// The actor may handle this message while another one waits for its outcome (`@reentrant`).
+// Returns whether the actor may handle this message while another one waits (`@reentrant`).
 bool is_reentrant(Cell const& cell, Envelope& envelope) noexcept;
-// Any thread. The actor handles it in the middle of another one.
+// Makes the actor handle the message in the middle of its current one. Any thread may call it.
 void post_interleaved(Address to, Envelope* envelope) noexcept;
 
 } // namespace janus::detail

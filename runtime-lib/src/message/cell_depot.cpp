@@ -17,7 +17,7 @@ struct FreeCells {
     Runnable* free = nullptr;
 };
 
-// Never destroyed: references outlive everything.
+// The pool is never destroyed, because references may outlive all other statics.
 FreeCells& free_cells()
 {
     static FreeCells* const instance = new FreeCells;

@@ -1,6 +1,6 @@
 #pragma once
-// The process's supply of cells. A cell once made is never given back to the system, so that a
-// reference to an actor of a system that has ended is still safe to look at.
+// The process-wide pool of cells. Cells are never returned to the system, so a reference is safe to
+// follow even after its actor system has ended.
 
 #include <janus/detail/message/cell.hpp>
 

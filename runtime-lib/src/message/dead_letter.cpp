@@ -47,7 +47,7 @@ void drop_silently(Envelope* envelope, AskError const& reason) noexcept
 void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept
 {
     bool const full = why == Delivery::full;
-    // The caller of a request is told, and nobody misses what was taken back.
+    // Do not warn about a request, whose caller gets an error, or about a withdrawn message.
     ReplySlot const* const slot = request_slot(envelope->slot);
     bool const is_missed =
         slot == nullptr || !(slot->operations->is_request || slot->is_abandoned());

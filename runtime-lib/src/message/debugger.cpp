@@ -1,6 +1,6 @@
-// Compiled with debug information whatever the others have, so that gdb knows the types its scripts
-// read; and it carries these scripts, so that gdb finds them wherever the library and the program
-// are. Neither is loaded when the program runs, and `strip` removes both.
+// This file is always compiled with debug information, so that gdb knows the types that the scripts
+// read. It also embeds the scripts, so that gdb finds them wherever the program is. Neither is
+// loaded at run time, and `strip` removes both.
 
 #include "message/debugger.hpp"
 
@@ -21,9 +21,9 @@ constinit Lock shown_lock;
 
 } // namespace
 
-// Named by the scripts. The list is never destroyed: runtimes may outlive everything.
+// The scripts read this variable by name. It is never destroyed, because a runtime may be static.
 constinit std::vector<Runtime const*>* shown_runtimes = nullptr;
-// For its type, which no other variable here has.
+// This variable exists only to put its type into the debug information.
 [[gnu::used]] constinit ReplySlot* shown_reply_slot = nullptr;
 
 void show_to_debugger(Runtime const& runtime)

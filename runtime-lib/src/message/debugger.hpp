@@ -1,12 +1,12 @@
 #pragma once
-// How a debugger finds the actors, in a process or a core file: the scripts in runtime-lib/gdb read
-// the list of runtimes that is kept here. Any thread.
+// Keeps the list of runtimes from which the scripts in runtime-lib/gdb find all actors, in a live
+// process or a core file. Any thread may call these functions.
 
 namespace janus::detail {
 
 class Runtime;
 
-// From now on, until it is hidden.
+// Lists the runtime until `hide_from_debugger` is called.
 void show_to_debugger(Runtime const& runtime);
 void hide_from_debugger(Runtime const& runtime) noexcept;
 

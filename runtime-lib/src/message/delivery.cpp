@@ -24,7 +24,7 @@ namespace janus::detail {
 
 namespace {
 
-// `Runtime::ready`, without a call in the usual case.
+// Does what `Runtime::ready` does, but inlines the common case.
 void make_ready(Cell& cell) noexcept
 {
     Worker* const worker = this_thread().worker;
@@ -35,12 +35,13 @@ void make_ready(Cell& cell) noexcept
     }
 }
 
-// How a message may exceed the limits: one the runtime owes always, a `send` as the policy says,
-// one that is sent on trial never. One that was admitted before a commit is never refused, but it
-// may still push older messages out.
+// Says whether a message may exceed the mailbox's limits. `none` is for the runtime's own messages,
+// which always may. `policy` is for a `send`, and `strict` for `try_send` and `ask`, which never
+// may. A message that was `admitted` before a commit is never refused, but may evict older
+// messages.
 enum class Limit : std::uint8_t { none, admitted, policy, strict };
 
-// There is no room for the message.
+// Decides what happens to a message that exceeds the limits.
 Delivery when_full(ActorKind const& kind, Level level, Limit limit) noexcept
 {
     if (limit == Limit::none) {
@@ -60,7 +61,8 @@ Delivery when_full(ActorKind const& kind, Level level, Limit limit) noexcept
     return Delivery::delivered;
 }
 
-// What comes to a long mailbox has left the caches, or lies in another core's, when it is fetched.
+// Sets the jump pointer for prefetching. By the time an envelope in a long mailbox is read, it has
+// left the caches or is in another core's cache.
 [[gnu::always_inline]] inline void point_far_ahead(Cell const& cell, Envelope& envelope,
                                                    Level level) noexcept
 {
@@ -139,7 +141,8 @@ Delivery send_to_peer(Address to, Envelope* envelope, Limit limit) noexcept
     return has_room ? Delivery::delivered : Delivery::overfull;
 }
 
-// A grain that slept has another cell than some of its references know.
+// Retries at a grain's current cell, because a reference may still name the cell of an earlier
+// activation.
 Delivery deliver(Address to, Envelope* envelope, Limit limit) noexcept
 {
     if (is_elsewhere(to)) {
@@ -156,14 +159,15 @@ Delivery deliver(Address to, Envelope* envelope, Limit limit) noexcept
     return outcome;
 }
 
-// Sending to many actors in turn, a sender may send eight times as much before others run: each of
-// them then has some messages to handle, and what is sent still fits into the nearer caches.
+// Sends to actors with short inboxes cost an eighth of the turn's budget. A sender that fans out
+// thus gives each receiver a small batch, while the messages still fit into the CPU's caches.
 constexpr std::uint8_t few_messages = 32;
 constexpr std::uint8_t few_for_one = 8;
-// Of a turn: to one actor, nobody sends more than it handles in a turn.
+// The part of a turn's budget that a sending loop may not use, so that it never sends one actor
+// more than that actor handles in a turn.
 constexpr std::uint8_t kept_from_senders = few_messages - few_messages / few_for_one;
 
-// The first message of an actor is not among them.
+// Returns whether the inbox holds at least 2 and fewer than `few_messages` messages.
 bool are_few(Level level) noexcept
 {
     return level - 2 * one_message < (few_messages - 2) * one_message;
@@ -171,9 +175,9 @@ bool are_few(Level level) noexcept
 
 enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, delivered_to_parked };
 
-// The usual case, part of every send: an actor that lives and has room, and a sender whose effects
-// are not held back. A parked actor is still to be made ready; the callers do so last, which keeps
-// the rest free of calls.
+// The fast path of every send, for a living receiver with capacity and a sender whose effects are
+// not held back. The caller must schedule a parked receiver. It does so last, as a tail call, so
+// that this path needs no stack frame.
 [[gnu::always_inline]] inline FastPath deliver_fast(Address to, Envelope* envelope) noexcept
 {
     if (this_thread().effects != nullptr || to.cell == nullptr ||
@@ -195,7 +199,7 @@ enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, del
     if (has_room && total >= long_inbox) [[unlikely]] {
         point_far_ahead(cell, *envelope, level);
     }
-    // One attempt: what a second one would need to keep costs every message.
+    // Try only once, because keeping the state for a retry would slow down every message.
     if (!has_room || !put_in(cell, envelope, word, level)) [[unlikely]] {
         count_refused(cell, *envelope);
         return FastPath::not_taken;
@@ -254,7 +258,7 @@ Delivery hold(Address to, Envelope* envelope, Limit limit, EffectBuffer& effects
     return outcome;
 }
 
-// The message is the sender's last for now, whether its target is full or not.
+// Charges one send to the sender's turn. Returns true if the sender must now yield.
 bool ends_loop(Cell* sender, Address& full) noexcept
 {
     if (sender == nullptr) {
@@ -406,7 +410,7 @@ void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept
         drop_silently(envelope, AskError{AskError::Deadlock{cycle_text(slot, to)}});
         return;
     }
-    // An undelivered message is dropped, and the reply in it answers with the reason.
+    // If the message cannot be delivered, it is dropped and its reply fails with the reason.
     post_if_capacity(to, envelope);
 }
 

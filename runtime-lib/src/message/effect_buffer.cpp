@@ -91,7 +91,7 @@ void EffectBuffer::drop(AskError const& reason) noexcept
     EffectBuffer* const outer = std::exchange(current().effects, nullptr);
     for (Effect const& effect : take_all()) {
         if (effect.reply != nullptr) {
-            // The stored answer is replaced; nobody has seen it.
+            // The stored reply can be replaced because it was never published.
             effect.reply->state.store(ReplySlot::open, std::memory_order_release);
             effect.reply->operations->fail(*effect.reply, reason);
             drop_owner(*effect.reply);

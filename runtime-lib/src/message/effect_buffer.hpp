@@ -1,6 +1,6 @@
 #pragma once
-// EffectBuffer: the messages and answers of a durable turn, kept until its commit. While
-// `current().effects` names one, everything the turn sends goes here instead of out.
+// EffectBuffer holds the messages and replies of a durable turn back until its commit. While
+// `current().effects` points to a buffer, everything that the turn sends goes into it.
 
 #include <map>
 #include <memory>
@@ -29,16 +29,16 @@ public:
     void hold_message(Address to, Envelope* envelope, bool is_admitted);
     /// Returns how much the held messages will add to the mailbox of the receiver.
     Level held_for(Address receiver);
-    // The answer is stored in the slot but not yet visible. Keeps the slot alive.
+    // Holds back a reply that is already stored in the slot, and keeps the slot alive.
     void hold_reply(ReplySlot& slot);
-    // Takes over what another one holds, behind our own.
+    // Moves the other buffer's effects to the end of this buffer.
     void append(EffectBuffer& other);
-    // Lets everything out, in order. Any thread.
+    // Delivers all effects in order. Any thread may call it.
     void release() noexcept;
-    // Nothing was done: messages vanish, and who waits for an answer gets the error.
+    // Discards all effects. Messages are dropped, and replies are replaced with `reason`.
     void drop(AskError const& reason) noexcept;
 
-    // Learns of each message that is no request. Null unless the sender may move to another node.
+    // Records the receivers of one-way messages. It is null unless the sender may migrate.
     RecentReceivers* receivers = nullptr;
 
 private:

@@ -17,8 +17,8 @@ namespace {
 
 constexpr PayloadOperations no_payload = marker_operations("the end of another");
 
-// It travels as a message that was taken back. Mailboxes drop those anyway, so no other message
-// pays for it.
+// The marker travels as a withdrawn message. Mailboxes already drop those, so markers add no cost
+// to other messages.
 struct EndMarker final : ReplySlot {
     EndMarker(Address to, std::unique_ptr<Signal> what)
         : ReplySlot(own_operations), watcher(to), signal(std::move(what))
@@ -38,7 +38,7 @@ struct EndMarker final : ReplySlot {
     std::unique_ptr<Signal> signal;
 };
 
-// The watcher gets the signal when all that is in the mailbox now has left it.
+// Sends the signal to the watcher once the messages now in `mailbox` have left it.
 void post_behind(Address mailbox, Address watcher, std::unique_ptr<Signal> signal) noexcept
 {
     auto* const envelope = ::new (allocate_block(sizeof(Envelope))) Envelope(no_payload);
@@ -54,7 +54,7 @@ std::unique_ptr<Signal> new_reached(Cell const& watcher)
     return reached;
 }
 
-// Supervisors, sockets and peers take no messages, and who is parked in `receive` has none.
+// Supervisors, sockets and peers take no messages, and an actor parked in `receive` has none.
 bool may_have_messages(Address actor) noexcept
 {
     Cell const* const cell = actor.cell;
@@ -67,7 +67,7 @@ bool may_have_messages(Address actor) noexcept
 void post_down(Address watcher, std::unique_ptr<Signal> down) noexcept
 {
     if (is_elsewhere(watcher) && watcher.is_grain()) {
-        // Its messages wait in its cell on this node until the way is known.
+        // Messages to a remote grain wait in its local cell until the route is known.
         return post_behind(present_address(watcher), watcher, std::move(down));
     }
     if (!may_have_messages(watcher)) {
@@ -77,7 +77,7 @@ void post_down(Address watcher, std::unique_ptr<Signal> down) noexcept
     down->marker = reached->marker;
     post_signal(watcher, std::move(down));
     post_behind(watcher, watcher, std::move(reached));
-    wake(*watcher.cell); // one that waits for room elsewhere is not woken by messages
+    wake(*watcher.cell); // messages do not wake a watcher that is paused by backpressure
 }
 
 std::uint64_t post_own_end_marker(Cell& watcher) noexcept

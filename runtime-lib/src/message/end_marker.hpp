@@ -1,7 +1,8 @@
 #pragma once
-// End marker: the place in a watcher's mailbox at which another actor ended. The signal that says
-// so overtakes messages, but the watcher is told only at the marker. When that leaves the mailbox,
-// in whichever way, the watcher gets the signal `reached` with its number. Any thread.
+// An end marker records the position in a watcher's mailbox at which another actor ended. The
+// `down` signal overtakes messages, so the watcher delays the notification until the marker. When
+// the marker leaves the mailbox for any reason, the watcher gets a `reached` signal with its
+// number.
 
 #include <cstdint>
 #include <memory>
@@ -12,9 +13,10 @@
 
 namespace janus::detail {
 
-// By who has ended: so the marker also lies before all that its next incarnation sends.
+// Posts `down` and its marker. The ending actor calls it, so that the marker precedes everything
+// that its next incarnation sends. Any thread may call it.
 void post_down(Address watcher, std::unique_ptr<Signal> down) noexcept;
-// By the watcher itself, in its turn. Returns the marker's number.
+// Puts a marker into the watcher's mailbox and returns its number. Call it in the watcher's turn.
 std::uint64_t post_own_end_marker(Cell& watcher) noexcept;
 
 } // namespace janus::detail

@@ -1,6 +1,7 @@
 #pragma once
-// GrainDirectory: where a grain is now. References to grains outlive the cells that these have, so
-// delivery asks here when it finds somebody else in a cell. Any thread.
+// GrainDirectory finds a grain's current cell. A reference to a grain outlives the grain's cells,
+// so delivery consults the directory when a cell's generation does not match. Any thread may use
+// it.
 
 #include <cstdint>
 #include <string>
@@ -13,31 +14,32 @@
 
 namespace janus::detail {
 
-// What the cells of one grain on two nodes say to each other, see placement/route.hpp.
+// A control message between the cells of one grain on two nodes; see placement/route.hpp.
 struct GrainControl {
     enum Kind : std::uint8_t {
-        // To who may be its host.
-        subscribe = 1, // asks for a ticket
+        // These go to the node that may be hosting the grain.
+        subscribe = 1, // asks for a subscription
         subscribe_if_hosted,
-        release, // gives it back, behind the last message
+        release, // ends the subscription, after the last message
         watch,   // asks for the next `ended`
-        // From there.
+        // These come from the host.
         granted,
-        redirect, // to `node`; 0: to the store
+        redirect, // to `node`, or to the store if `node` is 0
         revoke,
-        ended, // for `reason`
-        // What programs tell a grain.
+        ended, // carries `reason`
+        // These are commands from the program.
         activate,
         deactivate,
         stop,
         kill,
         move, // to `node`
-        // Between a host and the next one, about a mailbox that takes too long to work off.
+        // These go between the old and the new host, to transfer a mailbox that is too long to
+        // drain.
         offer,
         accept,
-        transferred, // behind its last message
+        transferred, // follows the last transferred message
         arrived,
-        // Likewise, about what the grain itself has sent; see Barrier.
+        // These keep the messages that a migrating grain has sent in order; see Barrier.
         hold,
         holding,
         proceed,
@@ -48,28 +50,28 @@ struct GrainControl {
     std::uint8_t kind = 0;
     std::uint64_t subscription = 0;
     std::uint64_t node = 0;
-    std::uint64_t epoch = 0; // of an offer
+    std::uint64_t epoch = 0; // used by `offer`
     ExitReason reason = {};
-    std::uint64_t from = 0; // set where it arrives
+    std::uint64_t from = 0; // the sending node, which the receiver fills in
 };
 
-// As other nodes know a grain.
+// Identifies a grain across nodes.
 struct GrainName {
-    std::string_view type; // as it is stored
+    std::string_view type; // the stored name of the type
     std::string key;       // encoded
 };
 
 class GrainDirectory {
 public:
-    // The cell of the grain with this generation, a new one if it has none. Nobody for a message
-    // while the grain is being stopped.
+    // Returns the address of the grain with this generation, and allocates a cell if it has none.
+    // With `for_message`, the result is empty while the grain is being stopped.
     virtual Address find(std::uint32_t generation, bool for_message) = 0;
-    // Nobody if the program has no such type or key, or if its grains do not take all of
-    // `protocols`.
+    // Returns an empty address if the program has no such type or key, or if the type does not
+    // accept all of `protocols`.
     virtual Address find(std::string_view type, std::string key, Protocols const& protocols) = 0;
     virtual GrainName name_of(std::uint32_t generation) = 0;
     virtual void tell(Address grain, GrainControl note) = 0;
-    // From the mailbox that the grain had on its former host.
+    // Delivers a message that was transferred from the grain's mailbox on its former host.
     virtual void inherit(Address grain, OwnedEnvelope message) = 0;
 
 protected:

@@ -1,8 +1,8 @@
 #pragma once
-// The in-place message: one that is alone in its inbox stays there while it is handled. The
-// word of the inbox then changes once when the message is sent and once when the actor parks, not a
-// third time in between. Until it is moved out its block is kept, as the next sender links to it.
-// Only in the cell's turn; none is left when the turn ends.
+// A message that is alone in the inbox stays there while it is handled "in place". The inbox word
+// then changes only twice, at the send and when the actor parks, instead of three times. The
+// envelope must stay allocated until it leaves the inbox, because the next sender links to it. Call
+// these functions only in the cell's turn. No in-place message remains when a turn ends.
 
 #include <janus/detail/message/cell.hpp>
 #include <janus/detail/message/envelope.hpp>
@@ -15,7 +15,8 @@
 
 namespace janus::detail {
 
-// The envelope has left the inbox: its block goes with the message, at once if that is handled.
+// Called when the envelope has left the inbox. Frees it if its message was handled, and otherwise
+// leaves that to the mailbox.
 inline void moved_out(Envelope& in_place) noexcept
 {
     if (in_place.slot == is_spent) {
@@ -25,8 +26,8 @@ inline void moved_out(Envelope& in_place) noexcept
     }
 }
 
-// `envelope` is the newest of the inbox and above the in-place one `before`, if there is one. Takes
-// it if it is alone, and plain. Null: nothing has been done.
+// Takes `envelope`, the newest in the inbox, in place if it is an ordinary message with nothing
+// below it except the spent in-place envelope `before`. Otherwise changes nothing and returns null.
 inline Envelope* take_in_place(Cell& cell, Envelope* before, Envelope* envelope) noexcept
 {
     std::uintptr_t const slot = envelope->slot;

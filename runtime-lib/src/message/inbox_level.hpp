@@ -1,6 +1,6 @@
 #pragma once
-// How full an inbox is, as its senders and its owner keep it: the newest envelope says how much
-// there is up to it, the cell what its owner has taken but not yet received.
+// Accounting for the level of a mailbox. The newest envelope records the level of the inbox, and
+// `Cell::backlog` records what the owner has taken from the inbox but not yet received.
 
 #include <array>
 
@@ -21,24 +21,24 @@ inline Level level_of(Envelope const& envelope) noexcept
     return one_message + envelope.weight;
 }
 
-// Senders look at it while others send, or after it was freed.
+// The store is atomic because a sender may read the level concurrently, even after it was freed.
 inline void set_level(Envelope& envelope, Level level) noexcept
 {
     std::atomic_ref(envelope.level).store(level, std::memory_order_relaxed);
 }
 
-// Lets the senders see what has been consumed.
+// Subtracts the consumed messages from `backlog`, which senders read.
 void show_consumed(Cell& cell) noexcept;
 
-// From this level on, the envelopes of a mailbox are unlikely to be in the nearer caches.
+// From this level on, the envelopes of a mailbox are unlikely to be in the L1 or L2 cache.
 inline constexpr Level long_inbox = 512 * one_message;
-// The last ones that came by, each at its number modulo the size.
+// A ring of the most recent envelopes, indexed by their position modulo its size.
 using RecentEnvelopes = std::array<Envelope*, 16>;
 
 #if JANUS_SANITIZED
 
-// An envelope below the newest may be gone already, which a sanitizer would rightly report; so all
-// messages are counted in the cell.
+// Reading the newest envelope can race with freeing it, which a sanitizer would report. Sanitizer
+// builds therefore count all messages in the cell.
 inline void count_in(Cell& cell, Envelope const& envelope) noexcept
 {
     cell.backlog.fetch_add(level_of(envelope), std::memory_order_relaxed);
@@ -83,7 +83,7 @@ inline void count_out(Cell& cell, Envelope const& envelope) noexcept
     cell.backlog.store(cell.backlog.load(std::memory_order_relaxed) - level_of(envelope),
                        std::memory_order_relaxed);
 }
-// The same for the actor's own next message: its senders may learn of it later.
+// Like `count_out`, for a message that the actor receives. Senders may see the change later.
 inline void count_consumed(Cell& cell, Envelope const& envelope) noexcept
 {
     Consumption& consumed = this_thread().consumed;
@@ -92,7 +92,7 @@ inline void count_consumed(Cell& cell, Envelope const& envelope) noexcept
         show_consumed(cell);
     }
 }
-// Taken, though the next sender still finds it in the inbox.
+// The message no longer counts, although the next sender still finds it in the inbox.
 inline void count_in_place(Cell&, Envelope& envelope) noexcept
 {
     set_level(envelope, 0);
@@ -102,8 +102,8 @@ inline Level inbox_level(std::uintptr_t word) noexcept
     Envelope* const top = newest(word);
     return top == nullptr ? 0 : std::atomic_ref(top->level).load(std::memory_order_relaxed);
 }
-// With the envelope on top, which also learns what it will lie on; the owner may be taking that
-// away.
+// Returns the level of the inbox with the envelope added, and sets the envelope's jump pointer. The
+// owner may be removing the previous envelope concurrently.
 inline Level level_with(std::uintptr_t word, Envelope& envelope) noexcept
 {
     Envelope* const top = newest(word);
@@ -117,7 +117,7 @@ inline Level level_with(std::uintptr_t word, Envelope& envelope) noexcept
 
 #endif
 
-// On top of what `word` shows. False, with the word as it is now: it has changed meanwhile.
+// Pushes the envelope if the inbox still equals `word`. Otherwise updates `word` and returns false.
 inline bool put_in(Cell& cell, Envelope* envelope, std::uintptr_t& word, Level level) noexcept
 {
     envelope->next = newest(word);
@@ -128,7 +128,7 @@ inline bool put_in(Cell& cell, Envelope* envelope, std::uintptr_t& word, Level l
                                             std::memory_order_acquire);
 }
 
-// Before the turn ends.
+// Publishes the consumed messages. Call it before the turn ends.
 inline void settle_consumed(Cell& cell) noexcept
 {
     if (this_thread().consumed.level != 0) {
@@ -136,7 +136,7 @@ inline void settle_consumed(Cell& cell) noexcept
     }
 }
 
-// Nothing is left that was counted.
+// Resets the level after the mailbox was emptied.
 inline void forget_level(Cell& cell) noexcept
 {
     if (this_thread().cell == &cell) {

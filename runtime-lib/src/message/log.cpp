@@ -22,7 +22,7 @@ std::atomic<LogLevel>& lowest_level()
     return cell != nullptr ? cell->runtime->log_level : outside_of_nodes;
 }
 
-// A value that would be read as something else stands in quotes.
+// Quotes a value that would otherwise be ambiguous in a `key=value` list.
 void append_value(std::string& line, std::string_view value)
 {
     constexpr std::string_view misleading{" \"=\\\t\r\n"};

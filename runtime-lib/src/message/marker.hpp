@@ -1,12 +1,12 @@
 #pragma once
-// Markers: envelopes that keep a place in a mailbox and hold no message. They are told apart by the
-// address of their operations.
+// A marker is an envelope that marks a position in a mailbox and holds no message. The address of
+// its operations identifies its kind.
 
 #include <janus/detail/message/envelope.hpp>
 
 namespace janus::detail {
 
-// What follows the envelope's header, if anything, needs no destructor.
+// The marker's payload, if it has one, must be trivially destructible.
 constexpr PayloadOperations marker_operations(std::string_view name,
                                               std::uint32_t offset = sizeof(Envelope),
                                               std::uint32_t size = 0) noexcept

@@ -1,5 +1,5 @@
 #pragma once
-// NodeDirectory: which node a reference leads to, where there are several. Any thread.
+// NodeDirectory tells message delivery about the other nodes of a cluster. Any thread may use it.
 
 #include <cstdint>
 #include <string>
@@ -13,26 +13,26 @@ using NodeId = std::uint64_t;
 class NodeDirectory {
 public:
     virtual NodeId home_of(Address actor) noexcept = 0;
-    // For the log: `node 'a'`.
+    // Returns a description for the log, such as `node 'a'`.
     virtual std::string describe(NodeId node) = 0;
-    // For a message to an actor elsewhere. `is_strict`: it would be refused, not make its sender
-    // wait.
+    // Returns whether a message to a remote actor can be accepted. `is_strict` means that the
+    // message would be refused instead of pausing its sender.
     virtual bool has_room(Address actor, bool is_strict) noexcept = 0;
-    // One of those that went this way.
+    // Called when a request that was forwarded through this peer is abandoned.
     virtual void request_abandoned(Cell& peer) noexcept = 0;
 
 protected:
     ~NodeDirectory() = default;
 };
 
-// The cell is the way to another node.
+// Returns whether the address belongs to a peer, which forwards to another node.
 inline bool is_elsewhere(Address actor) noexcept
 {
     return actor.cell != nullptr &&
            actor.cell->owner.load(std::memory_order_relaxed) == Owner::peer;
 }
 
-// Of an actor elsewhere.
+// Returns whether the node of a remote actor has been lost.
 inline bool is_node_lost(Address actor) noexcept
 {
     return actor.cell->phase.load(std::memory_order_relaxed) > Phase::running;

@@ -1,15 +1,15 @@
 #pragma once
-// NodeNetwork: the sockets of a node, as far as its end must know them. Only programs that have any
-// link the rest. On a thread that is none of the node's own.
+// NodeNetwork is the interface through which a node shuts down its sockets. Only programs that use
+// sockets link the implementation. Call it from a thread that does not belong to the node.
 
 namespace janus::detail {
 
 class NodeNetwork {
 public:
     virtual ~NodeNetwork() = default;
-    // Tells owners and clients, and waits for them for half of --shutdown at most.
+    // Notifies the sockets' owners and clients, and waits for them for at most half of --shutdown.
     virtual void close_sockets() = 0;
-    // No actor is woken afterwards.
+    // Stops the network, which wakes no actor afterwards.
     virtual void stop() = 0;
 };
 

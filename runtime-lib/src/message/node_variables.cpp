@@ -16,11 +16,11 @@ namespace {
 struct ProgramVariables {
     Lock lock;
     std::vector<ModuleVariable> all;
-    NodeVariables::Copies initial; // as the first node found them
+    NodeVariables::Copies initial; // the values when the first node started
     bool are_taken = false;
 };
 
-// Never destroyed: a node may be a static of the program.
+// The object is never destroyed, because a node may itself be a static variable.
 ProgramVariables& program_variables()
 {
     static auto* const variables = new ProgramVariables;

@@ -1,6 +1,6 @@
 #pragma once
-// NodeVariables: the module-level variables of one node, see `janus::node_local`. Any thread may
-// ask where they are; their users take turns on the node's strand.
+// NodeVariables holds the module-level variables of one node; see `janus::node_local`. Any thread
+// may look up their addresses, but the code that uses them runs on one strand.
 
 #include <map>
 #include <memory>
@@ -9,7 +9,8 @@ namespace janus::detail {
 
 class NodeVariables {
 public:
-    using Copies = std::map<void*, std::unique_ptr<void, void (*)(void*)>>; // by their originals
+    // Keyed by the address of the original
+    using Copies = std::map<void*, std::unique_ptr<void, void (*)(void*)>>;
 
     NodeVariables();
     ~NodeVariables();
@@ -17,7 +18,7 @@ public:
     NodeVariables& operator=(NodeVariables const&) = delete;
 
     void* place_of(void* variable) const noexcept;
-    // While the node can still answer the replies that its copies hold.
+    // Destroys the copies. Call it while the node can still fail the replies that they hold.
     void clear() noexcept { copies_.clear(); }
 
 private:

@@ -18,7 +18,7 @@ void Observer::takes(Cell& cell, Envelope& envelope) noexcept
     if (sim_observer_ != nullptr) {
         sim_observer_->takes(cell, envelope);
     }
-    if (cell.runtime->observer() == this) { // that of a simulation counts nothing
+    if (cell.runtime->observer() == this) { // the simulator's own observer keeps no counts
         std::uint32_t const number = cell.number.load(std::memory_order_relaxed);
         Shard& shard = shard_of(number);
         LockGuard guard(shard.lock);
@@ -39,7 +39,7 @@ void Observer::drops(Envelope const& envelope) noexcept
     }
 }
 
-// Afterwards the cell may be another's.
+// Copy what the destructor needs, because the cell may belong to another actor after the turn.
 MeasuredTurn::MeasuredTurn(Observer& observer, Cell const& cell) noexcept
     : observer_(observer),
       runtime_(observer.turns_.fetch_add(1, std::memory_order_relaxed) % Observer::sampled == 0

@@ -1,6 +1,7 @@
 #pragma once
-// Observer: counts what each actor does and shows each message to tracer and witness. A system has
-// one only if somebody asked for that; without one a message costs a test of a pointer. Any thread.
+// Observer counts what each actor does, and reports each message to the tracer and the simulation
+// observer. It exists only on request, and otherwise costs one null check per message. Any thread
+// may use it.
 
 #include <array>
 #include <atomic>
@@ -22,11 +23,11 @@ class Observer {
 public:
     explicit Observer(SimulationObserver* sim_observer) : sim_observer_(sim_observer) {}
 
-    // Within the actor's turn: it takes this message.
+    // Called in the actor's turn when it takes a message.
     void takes(Cell& cell, Envelope& envelope) noexcept;
-    // Nobody will take it.
+    // Called when a message is dropped unhandled.
     void drops(Envelope const& envelope) noexcept;
-    // The actor is gone.
+    // Discards the counts of an actor that is gone.
     void forget(Cell const& cell) noexcept;
 
     std::optional<ActorCounts> counts_of(Pid actor) const;
@@ -42,12 +43,12 @@ private:
     Shard& shard_of(std::uint32_t number) { return shards_[number % shards_.size()]; }
     Shard const& shard_of(std::uint32_t number) const { return shards_[number % shards_.size()]; }
 
-    SimulationObserver* const sim_observer_; // mostly null
+    SimulationObserver* const sim_observer_; // null outside simulations
     std::array<Shard, 16> shards_;
     std::atomic<std::uint32_t> turns_{0};
 };
 
-// Around a turn of the cell: of one in `Observer::sampled` it measures how long it takes.
+// Spans one turn, and measures the duration of one in every `Observer::sampled` turns.
 class MeasuredTurn {
 public:
     MeasuredTurn(Observer& observer, Cell const& cell) noexcept;
@@ -57,12 +58,12 @@ public:
 
 private:
     Observer& observer_;
-    Runtime* const runtime_; // null: this one is not measured
+    Runtime* const runtime_; // null if this turn is not measured
     std::uint32_t const number_;
     std::int64_t begun_ = 0;
 };
 
-// This thread runs actors of a runtime that may have an observer, as long as this lives.
+// Makes `observer`, which may be null, the observer of this thread while the object exists.
 class Observing {
 public:
     explicit Observing(Observer* observer) noexcept;

@@ -21,10 +21,10 @@ constexpr std::uint32_t exact_messages = 128; // smaller mailboxes are never ove
 
 // The payload of a marker.
 struct Overflow {
-    Envelope* oldest = nullptr; // linked up to the newest
+    Envelope* oldest = nullptr; // the head of a list that ends at `newest`
     Envelope* newest = nullptr;
     Level level = 0;
-    Level below = 0; // of what lay in the inbox already
+    Level below = 0; // the level of the inbox below the marker
 
     void add(Envelope* envelope) noexcept
     {
@@ -49,7 +49,7 @@ Overflow& overflow_of(Envelope* marker) noexcept
     return *static_cast<Overflow*>(marker->payload());
 }
 
-// The newest marker of each mailbox that has one. What is in its surplus is guarded, too.
+// The newest marker of each mailbox that has one. The lock also guards the markers' payloads.
 struct Markers {
     Lock lock;
     std::unordered_map<Cell const*, Envelope*> newest;
@@ -57,12 +57,12 @@ struct Markers {
 
 Markers& markers()
 {
-    // Never destroyed: actors may send while the program's statics go.
+    // The table is never destroyed, because actors may send during static destruction.
     static Markers* const all = new Markers;
     return *all;
 }
 
-// Null if the mailbox is closed.
+// Pushes a new marker and returns it, or returns null if the mailbox is closed.
 Envelope* put_marker_in(Cell& cell, std::uintptr_t word) noexcept
 {
     auto* const marker = ::new (allocate_block(overflow_marker.offset + overflow_marker.size))

@@ -1,8 +1,8 @@
 #pragma once
-// Surplus: what a mailbox that drops its oldest messages is sent while it is full. Its owner drops
-// them in its own turn; but that may be long in coming, so here the senders themselves see to it
-// that only the newest are kept. The surplus lies behind one envelope, a marker in its place in the
-// inbox, until the owner takes that apart. Any thread, unless said otherwise.
+// The overflow holds the messages that are sent to a full `drop_oldest` mailbox. The owner drops
+// old messages in its own turn, but that turn may be far off, so the senders themselves limit the
+// overflow to the newest messages. One marker envelope represents the overflow in the inbox until
+// the owner unpacks it. Any thread may call these functions unless they say otherwise.
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/cell.hpp>
@@ -10,18 +10,19 @@
 
 namespace janus::detail {
 
-// The mailbox may take a message all the same, up to this level: a long one drops many at a time.
+// Returns whether the mailbox may exceed its limits up to `level`. Large mailboxes may, so that
+// they can drop messages in batches.
 bool may_overfill(MailboxLimits const& limits, Level level) noexcept;
-// Takes the envelope over, unless the mailbox is closed.
+// Adds the envelope to the overflow and takes ownership of it, unless the mailbox is closed.
 Delivery keep_newest(Cell& cell, Envelope* envelope) noexcept;
 
-// Has the owner drop its oldest messages until it keeps its limits.
+// Drops the oldest messages until the mailbox is within its limits. Call it in the owner's turn.
 void trim(Cell& cell) noexcept;
 
-// A marker belongs to no generation, so whoever checks that of an envelope comes across it.
+// A marker never has the cell's generation, so only envelopes that fail that check need this one.
 bool is_overflow_marker(Envelope const& envelope) noexcept;
-// Frees the marker. Returns the newest of its messages, which are linked in its place. Only for who
-// has taken it out of the inbox.
+// Frees the marker, links its messages in its place, and returns the newest of them. The caller
+// must have removed the marker from the inbox.
 Envelope* open_overflow(Cell& cell, Envelope* marker) noexcept;
 
 } // namespace janus::detail

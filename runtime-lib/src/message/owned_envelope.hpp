@@ -1,5 +1,6 @@
 #pragma once
-// OwnedEnvelope: a message that is in no mailbox. Dropped, it answers who asked with `Cancelled`.
+// OwnedEnvelope owns a message that is in no mailbox. Destroying it fails the message's replies
+// with `Cancelled`.
 
 #include <memory>
 

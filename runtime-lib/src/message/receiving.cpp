@@ -28,7 +28,7 @@ constinit PayloadOperations const stop_marker = marker_operations("stop");
 
 namespace {
 
-// Leaves what was sent without having been counted as taken.
+// Accounts for an envelope that leaves the inbox without entering the private queue.
 void count_left(Cell& cell, Envelope const& envelope) noexcept
 {
     if constexpr (JANUS_SANITIZED) {
@@ -36,16 +36,16 @@ void count_left(Cell& cell, Envelope const& envelope) noexcept
     }
 }
 
-// The next message of a long queue lies anywhere in memory: it comes nearer while this one is
-// handled. Null is allowed, and what is no envelope any more.
+// Prefetches an envelope, so that its cache miss overlaps with the handling of the current message.
+// The pointer may be null or dangling.
 inline void fetch_soon(Envelope const* envelope) noexcept
 {
     prefetch_for_write(envelope);
     prefetch_for_write(reinterpret_cast<void*>(reinterpret_cast<std::uintptr_t>(envelope) + 64));
 }
 
-// An envelope of another generation: a surplus, or sent to the actor that lived in this cell
-// before. Returns the one to go on with.
+// Handles an envelope of another generation, which is either an overflow marker or a message to the
+// cell's previous actor. Returns the envelope with which to continue.
 [[gnu::noinline]] Envelope* take_foreign(Cell& cell, Envelope* envelope) noexcept
 {
     if (is_overflow_marker(*envelope)) {
@@ -55,18 +55,18 @@ inline void fetch_soon(Envelope const* envelope) noexcept
     count_left(cell, *envelope);
     Address const former{&cell, envelope->generation};
     if (former.is_grain()) {
-        post_unlimited(former, envelope); // which may have another cell now
+        post_unlimited(former, envelope); // the grain may have another cell now
     } else {
         drop_undelivered(former, envelope, Delivery::dead);
     }
     return older;
 }
 
-// Messages behind a stop marker reach nobody.
+// Closes the inbox, and drops the messages that were sent after a stop marker.
 [[gnu::noinline]] void close_after(Cell& cell, Envelope* later) noexcept
 {
     std::uintptr_t word = cell.inbox.fetch_or(closed, std::memory_order_acq_rel) | closed;
-    // Also what came in after the marker was taken out.
+    // Also take the messages that arrived after the marker was removed from the inbox.
     while (!cell.inbox.compare_exchange_weak(word, word & inbox_tags, std::memory_order_acq_rel,
                                              std::memory_order_relaxed)) {
     }
@@ -90,7 +90,7 @@ inline void fetch_soon(Envelope const* envelope) noexcept
     }
 }
 
-// Those above `in_place`, the oldest first.
+// Reverses the envelopes from `top` down to, but excluding, `in_place`. Returns the oldest.
 template <bool is_long> Envelope* reverse(Cell& cell, Envelope* top, Envelope* in_place) noexcept
 {
     std::uint32_t const generation = cell.generation.load(std::memory_order_relaxed);
@@ -184,8 +184,8 @@ void absorb_early(Cell& cell) noexcept
         }
         return envelope;
     };
-    // `near_end` lies that far before the end, so in a shorter queue it is gone. Grains and
-    // `drop_oldest` have their own ways with the queue.
+    // `near_end` is that many envelopes before the end, so in a shorter queue it has been freed.
+    // Grains and `drop_oldest` mailboxes manage their queues differently.
     if (cell.owner.load(std::memory_order_relaxed) == Owner::grain ||
         cell.kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::drop_oldest ||
         newest(cell.inbox.load(std::memory_order_relaxed)) == nullptr ||
@@ -197,7 +197,7 @@ void absorb_early(Cell& cell) noexcept
     absorb(cell);
     cell.queue = first;
     Envelope* ahead = further_on(behind);
-    // The last ones learn what has come behind them.
+    // Point the last old envelopes at the newly appended ones.
     for (Envelope const* const last = ahead; ahead->next != nullptr; ahead = ahead->next) {
         behind->ahead = ahead;
         if (behind == last && near_end(cell) != nullptr) {
@@ -254,7 +254,8 @@ Envelope* take_envelope(Cell& cell) noexcept
 
 namespace {
 
-// The usual case: the next message has been fetched already. Null: nothing has been done.
+// The fast path for a message that is already in the private queue. Returns null, and changes
+// nothing, if the slow path is needed.
 inline Envelope* take_fetched(Cell& cell, Envelope* envelope) noexcept
 {
     std::uint8_t const left = cell.messages_left.load(std::memory_order_relaxed);
@@ -269,7 +270,7 @@ inline Envelope* take_fetched(Cell& cell, Envelope* envelope) noexcept
     return envelope;
 }
 
-// False: the step ends here.
+// Finishes the current message. Returns false if the coroutine must suspend before the next one.
 bool may_receive(Cell& cell) noexcept
 {
     if (cell.request != 0) [[unlikely]] {
@@ -278,7 +279,7 @@ bool may_receive(Cell& cell) noexcept
     return spend_message(cell) && cell.signals.load(std::memory_order_relaxed) == nullptr;
 }
 
-// An end marker on the way to the next message leaves a signal, which comes first.
+// Skipping an end marker posts a signal, which must be handled before the next message.
 inline Envelope* take_wanted(Cell& cell) noexcept
 {
     return has_message(cell) && cell.signals.load(std::memory_order_relaxed) == nullptr
@@ -325,7 +326,7 @@ Envelope* begin_next(Cell& cell) noexcept
         }
     } else if (cell.request == 0 && cell.inbox.load(std::memory_order_relaxed) ==
                                         reinterpret_cast<std::uintptr_t>(cell.in_place)) {
-        return nullptr; // nothing has come meanwhile
+        return nullptr; // no message has arrived
     }
     return begin_next_slow(cell);
 }

@@ -1,20 +1,21 @@
 #pragma once
-// Receiving: how an actor takes its messages, in its own turn; janus/mailbox.hpp declares what its
-// coroutine calls.
+// Functions with which an actor takes messages in its own turn. janus/mailbox.hpp declares those
+// that the actor's coroutine calls.
 
 #include <janus/detail/message/cell.hpp>
 #include <janus/detail/message/envelope.hpp>
 
 namespace janus::detail {
 
-// Moves what was sent behind the cell's own queue.
+// Moves the messages in the inbox to the end of the cell's private queue.
 void absorb(Cell& cell) noexcept;
-// The same after each turn of an actor with a long queue: by the time it has got through that, what
-// has come meanwhile would have left the caches.
+// Absorbs the inbox after each turn of an actor with a long queue. If that waited until the queue
+// is empty, the new envelopes would have left the caches.
 void absorb_early(Cell& cell) noexcept;
 
-// Where that goes on in the queue; null: at its beginning. A cell has no room to spare, so it is
-// kept as a restart that is long past, unless a real one is due.
+// Returns the envelope from which `absorb_early` looks for the end of the queue, or null for the
+// front. Cell has no spare space, so the pointer is stored negated in `restart_due`, which is
+// unused unless the actor is down.
 inline Envelope* near_end(Cell const& cell) noexcept
 {
     std::int64_t const kept = cell.restart_due.load(std::memory_order_relaxed);
@@ -27,7 +28,7 @@ inline void set_near_end(Cell& cell, Envelope* envelope) noexcept
                                std::memory_order_relaxed);
     }
 }
-// Not a message: nothing sent after it is received any more.
+// Marks a stop request in the mailbox. Messages sent after it become dead letters.
 extern PayloadOperations const stop_marker;
 
 } // namespace janus::detail

@@ -9,7 +9,7 @@ namespace janus::detail {
 
 void RecentReceivers::add(Address receiver)
 {
-    constexpr std::size_t max_held = 4'096; // the commits of a busy grain follow without a gap
+    constexpr std::size_t max_held = 4'096; // a busy grain may never be without a pending commit
     if (held_.size() == max_held) {
         note_released();
     }

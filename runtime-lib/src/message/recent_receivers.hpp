@@ -1,6 +1,6 @@
 #pragma once
-// RecentReceivers: where the messages of one sender may still be on their way to: grains, and other
-// nodes. Only in the sender's turns.
+// RecentReceivers tracks the grains and nodes to which one sender's messages may still be in
+// transit. Use it only in the sender's turns.
 
 #include <map>
 #include <vector>
@@ -11,18 +11,19 @@ namespace janus::detail {
 
 class RecentReceivers {
 public:
-    // Milliseconds after which a message counts as arrived.
+    // The time after which a message is assumed to have arrived.
     static constexpr std::int64_t max_transit_ms = 1'000;
 
     explicit RecentReceivers(Runtime& runtime) : runtime_(runtime) {}
 
-    // Of a message that is held back until a commit.
+    // Records the receiver of a message that is held back until a commit.
     void add(Address receiver);
-    // All have left by now.
+    // Records that all held messages have now been sent.
     void note_released();
-    // These two: once the sender sleeps.
+    // Returns whether all messages have arrived. Call it and `take` only once the sender is
+    // inactive.
     bool are_reached();
-    // Of the actors on another node, one stands for all.
+    // Removes and returns the remaining receivers, with one representative for each remote node.
     std::vector<Address> take();
 
 private:
@@ -37,7 +38,7 @@ private:
     Runtime& runtime_;
     std::vector<Address> held_;
     std::map<Key, Sent> last_;
-    std::size_t kept_ = 0; // when some were last forgotten
+    std::size_t kept_ = 0; // the size of last_ after the last clean-up
 };
 
 } // namespace janus::detail

@@ -29,7 +29,7 @@ bool begin_reply(ReplySlot& slot) noexcept
 void publish_reply(ReplySlot& slot) noexcept
 {
     EffectBuffer* const effects = this_thread().effects;
-    // Nobody else sees the answer of an actor to itself.
+    // An actor's reply to itself is invisible to others, so it need not wait for the commit.
     if (effects != nullptr && slot.waiter != this_thread().cell) [[unlikely]] {
         effects->hold_reply(slot);
         return;
@@ -39,7 +39,7 @@ void publish_reply(ReplySlot& slot) noexcept
 
 void publish_reply_now(ReplySlot& slot) noexcept
 {
-    // Once the state is stored the waiting end may free the slot; read first what is needed after.
+    // Read these fields first, because the waiting end may free the slot once the state is stored.
     Cell* const waiter = slot.waiter;
     ReplyListener* const listener = slot.listener;
     if (listener != nullptr) [[unlikely]] {
@@ -126,7 +126,7 @@ bool has_passed(Cell const& cell, std::int64_t deadline) noexcept
 std::int64_t request_deadline(Cell const& cell, Duration timeout) noexcept
 {
     std::int64_t const own = cell.runtime->instant_after(timeout);
-    // An actor starts for everybody who will ask, not only for the first.
+    // A starting actor serves all future callers, so the first caller's deadline does not apply.
     if (cell.request == 0 || cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
         return own;
     }
@@ -168,7 +168,7 @@ void wait_for_reply(ReplySlot& slot, Address to, Envelope* envelope, Duration ti
     slot.listener = &runtime;
     post_external_request(slot, to, envelope, timeout);
     runtime.block_until([&] { return slot.has_reply(); }, slot.deadline);
-    // Somebody may be answering right now; that answer is then complete in a moment.
+    // If another thread is replying right now, `fail` does nothing, so wait for that reply.
     if (!slot.has_reply()) {
         abandon(slot);
         slot.operations->fail(slot, AskError{AskError::Timeout{}});

@@ -19,7 +19,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::uint32_t kept_cells = 256; // free ones that a worker keeps for itself
+constexpr std::uint32_t kept_cells = 256; // the maximum number of free cells per worker
 
 } // namespace
 
@@ -42,7 +42,7 @@ Runtime::Runtime(Settings const& settings, ActorLife& life)
 Runtime::~Runtime()
 {
     stop_threads();
-    // The objects of one actor may send to another, so all are gone before any cell is given back.
+    // A destructor may send to another actor, so destroy all actors before returning any cell.
     for (Cell* const cell : cells_) {
         life_.abandon(*cell);
     }
@@ -144,8 +144,8 @@ Cell& Runtime::allocate_unused_cell(std::uint32_t number)
     return cell;
 }
 
-// A sender that was interrupted between its look at the generation and its push must still find
-// the cell closed. Another actor would pass the message on, but perhaps behind the sender's next.
+// A sender that was preempted between checking the generation and pushing must still find the cell
+// closed. A new occupant would forward the message, but possibly after that sender's next message.
 void Runtime::release_cell_later(Cell& cell) noexcept
 {
     std::int64_t const now = coarse_milliseconds();
@@ -172,8 +172,8 @@ void Runtime::release_cell(Cell& cell) noexcept
     free_cells_ = &cell;
 }
 
-// Actors that start on one worker and end on another would leave the first without cells. The
-// newest stay: they are still in this processor's cache.
+// If actors start on one worker and end on another, the first worker would run out of cells. The
+// newest cells stay, because they are still in this core's cache.
 void Runtime::share_free_cells(Worker& worker, std::uint32_t kept) noexcept
 {
     Runnable** rest = &worker.free;

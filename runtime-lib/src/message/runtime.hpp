@@ -1,7 +1,7 @@
 #pragma once
-// Runtime: what all cells of one node share. `ActorSystem` is its public face. The layers above put
-// their own things here as pointers, so that a cell leads to them. Every member may be used on any
-// thread unless it says otherwise.
+// Runtime holds what all cells of one node share. `ActorSystem` is its public interface. Higher
+// layers store pointers here, so that they can be reached from any cell. Any thread may use a
+// member unless it says otherwise.
 
 #include <atomic>
 #include <cstdint>
@@ -42,41 +42,45 @@ public:
     Runtime(Settings const& settings, ActorLife& life);
     ~Runtime();
 
-    // For what `main` and other threads wait for, see Scheduler.
+    // Blocks a thread that is not a worker; see `Scheduler::block_until`.
     bool block_until(std::function<bool()> const& done, std::int64_t due_milliseconds);
     void answered() noexcept override { nudge(); }
 
     // -- cells
     Cell& allocate_cell();
-    // One that no actor of this node ever had, so that no stale reference leads to it.
+    // Allocates a cell that no actor of this node has used, so that no stale reference points to
+    // it.
     Cell& allocate_unused_cell(std::uint32_t number);
     void release_cell(Cell& cell) noexcept;
-    // That of a grain, whose references stay good.
+    // Releases a grain's cell after a delay, because references to the grain stay valid.
     void release_cell_later(Cell& cell) noexcept;
     // Calls `visit` for each cell of this runtime, dead ones included.
     void for_each_cell(std::function<void(Cell&)> const& visit);
 
-    // Of an actor that has no cell yet.
+    // Returns a Pid number for an actor that has no cell yet.
     std::uint32_t new_number() noexcept
     {
         return next_number_.fetch_add(1, std::memory_order_relaxed);
     }
-    // Numbers for monitors; each is given once.
+    // Returns a unique number for a monitor or an end marker.
     std::uint64_t new_monitor() noexcept
     {
         return next_monitor_.fetch_add(1, std::memory_order_relaxed);
     }
 
-    // -- senders that wait for room in a mailbox
+    // -- senders that wait for capacity in a mailbox
     void add_waiting_sender(Cell& target, Cell& sender);
     bool is_waiting_sender(Cell const& target, Cell const& sender) noexcept;
     void release_waiting_senders(Cell& target) noexcept;
 
     Random& random() noexcept { return *random_; }
-    Tracer* tracer() noexcept { return tracer_; }                         // mostly null
-    Observer* observer() noexcept { return observer_.get(); }             // mostly null
-    Faults* faults() noexcept { return faults_; }                         // null but in simulations
-    SimulationObserver* sim_observer() noexcept { return sim_observer_; } // likewise
+    Tracer* tracer() noexcept { return tracer_; }             // usually null
+    Observer* observer() noexcept { return observer_.get(); } // usually null
+    Faults* faults() noexcept { return faults_; }             // null outside simulations
+    SimulationObserver* sim_observer() noexcept
+    {
+        return sim_observer_;
+    } // null outside simulations
     bool should_inject(Faults::Site site) noexcept
     {
         return faults_ != nullptr && faults_->should_inject(site);
@@ -92,55 +96,57 @@ public:
     {
         return ending_.load(std::memory_order_acquire) || has_root_failed();
     }
-    // The program was told to end while nobody waited for that.
+    // Returns whether the program was told to end while no cell was waiting in `cluster.run()`.
     bool must_cancel_main() const noexcept { return cancel_main_.load(std::memory_order_acquire); }
-    // Wakes `cell` when `is_ending` has become true; look again after this call.
+    // Wakes `cell` when `is_ending` becomes true. Check `is_ending` again after this call.
     void wait_for_end(Cell& cell);
     bool has_end_waiter() noexcept;
     bool has_root_failed() const noexcept { return root_failed_.load(std::memory_order_acquire); }
 
-    // -- of the layers above; set once, by the system
+    // -- state of the higher layers, which the system sets once
     NameRegistry* names = nullptr;
     GrainDirectory* grains = nullptr;
     RootSupervisors* root_supervisors = nullptr;
-    NodeDirectory* nodes = nullptr; // null: it is alone
+    NodeDirectory* nodes = nullptr; // null unless the node is in a cluster
     List<String> arguments;
-    std::atomic<LogLevel> log_level{LogLevel::info}; // of janus::log
+    std::atomic<LogLevel> log_level{LogLevel::info}; // the minimum level of janus::log
     bool logs_json = false;
-    List<String> trusted_proxies; // this and the next field are those of `Options`
+    List<String> trusted_proxies; // this field and the next are copied from `Options`
     bool uses_forwarded_header = false;
     Metrics metrics;
 
-    // Started by its first user, under the lock: most programs need neither it nor its code.
+    // The first user starts the network under the lock, because most programs need not even link
+    // it.
     std::shared_ptr<NodeNetwork> network;
     Lock network_lock;
-    Net* const sockets; // null: the real ones
+    Net* const sockets; // null selects real sockets
 
     NodeVariables variables;
-    // Of `main` and of everybody else who uses module-level variables.
+    // The strand of `main` and all other users of module-level variables.
     StrandRef const shared_variables{new Strand(*this)};
 
-    // -- idleness (`cluster.idle()`): work that is in no cell, such as a commit or a restart delay
+    // -- idleness (`cluster.idle()`). Pending work is in no cell, such as a commit or a restart
+    // delay.
     void begin_pending() noexcept { pending_.fetch_add(1, std::memory_order_relaxed); }
     void end_pending() noexcept;
     std::int64_t pending() const noexcept override { return pending_.load(); }
-    // Wakes `cell` when nothing is going on; see `check_idle`.
+    // Wakes `cell` when the node is idle; see `check_idle`.
     void wait_for_idle(Cell& cell);
     bool is_idle_wanted() const noexcept { return idle_wanted_.load(); }
     bool check_idle() noexcept;
-    // Nothing is going on on this node.
+    // Returns whether this node has no runnable, busy or pending work.
     bool is_idle() noexcept;
 
     void wake_waiting(Runnable* const* first, std::uint32_t count) noexcept override;
     std::string describe_turn(Runnable const& runnable) const override;
 
 private:
-    // All but the newest `kept`.
+    // Moves all of the worker's free cells except the newest `kept` to the shared list.
     void share_free_cells(Worker& worker, std::uint32_t kept) noexcept;
     void run_turns(Worker& worker) override;
     void went_idle() noexcept override;
     bool no_cell_is_busy() noexcept;
-    // False if nobody waited.
+    // Returns false if no cell was waiting.
     bool wake_run_waiters() noexcept;
 
     ActorLife& life_;
@@ -162,8 +168,9 @@ private:
 
     Lock cells_lock_;
     std::vector<Cell*> cells_;
-    std::deque<std::pair<Cell*, std::int64_t>> retired_; // and until when
-    Runnable* free_cells_ = nullptr; // beyond those that the workers keep for themselves
+    // Each with the time at which it may be reused
+    std::deque<std::pair<Cell*, std::int64_t>> retired_;
+    Runnable* free_cells_ = nullptr; // in addition to the workers' own free lists
 
     Lock waiting_senders_lock_;
     std::unordered_map<Cell*, std::vector<Cell*>> waiting_senders_; // by target

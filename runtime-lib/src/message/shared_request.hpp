@@ -1,5 +1,5 @@
 #pragma once
-// SharedRequest: a share of an answer slot, for one who only watches it.
+// SharedRequest keeps a reply slot alive for an observer that neither replies nor waits.
 
 #include <memory>
 

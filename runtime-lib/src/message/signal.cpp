@@ -78,7 +78,8 @@ void refuse_signal(Signal& signal) noexcept
 
 void request_stop(Address address, ExitReason reason) noexcept
 {
-    // The marker says which messages came before the stop, the signal starts the clock.
+    // The marker separates earlier messages from later ones, and the signal starts the stop
+    // timeout.
     void* const block = allocate_block(sizeof(Envelope));
     post_unlimited(address, ::new (block) Envelope(stop_marker));
     auto signal = std::make_unique<Signal>(Signal::Kind::stop);

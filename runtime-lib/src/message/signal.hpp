@@ -1,6 +1,6 @@
 #pragma once
-// Signal: a system message to a cell: stop, kill, restart, exits of children, monitors. Signals
-// have a lane of their own, are never refused, and are looked at before every message.
+// A Signal is a system message to a cell, such as a stop, a kill or a monitor notification. Signals
+// have their own unbounded queue, which the turn checks before every message.
 
 #include <cstdint>
 #include <memory>
@@ -17,24 +17,24 @@ class Call;
 struct Signal : Pooled {
     enum class Kind : std::uint8_t {
         start,       // from the supervisor: make a new incarnation
-        stop,        // no new messages; end when those queued are handled
+        stop,        // accept no new messages, and end after the queued ones
         halt,        // from the supervisor: end after the running message, keep the mailbox
-        notify_stop, // a stop will come, or to a task: has come; see `begin_stop_grace`
+        notify_stop, // announces a stop or its deadline; see `begin_stop_grace`
         kill,        // end now
         discard,     // from the supervisor: the cell is not needed any more
         started,     // to the supervisor: on_start has returned
         exited,      // to the supervisor: the incarnation is over
-        monitor,     // tell `from` when this actor ends
-        demonitor,   //
-        link,        // couple this actor with `from`
-        unlink,      //
-        down,        // the actor `pid`, which `monitor` is about, ended
+        monitor,     // notify `from` when this actor ends
+        demonitor,   // remove the monitor `monitor`
+        link,        // link this actor with `from`
+        unlink,      // remove the link with `from`
+        down,        // the actor `pid`, watched by `monitor`, has ended
         exit,        // the linked actor `pid` ended
         reached,     // the messages that came before the end marker `marker` are handled
-        trim,        // drop the oldest messages that are too many
+        trim,        // drop the oldest messages until the limits are met
         call,        // run `work` in the cell's turn
         interleave,  // handle `envelope`, though another message waits
-        forward      // to a peer: `envelope` is for the actor `to` over there
+        forward      // to a peer: send `envelope` to the remote actor `to`
     };
 
     explicit Signal(Kind what) : kind(what) {}
@@ -44,20 +44,20 @@ struct Signal : Pooled {
     Kind kind;
     Address from;
     Pid pid;
-    std::uint64_t monitor = 0; // which one it is about
-    std::uint64_t marker = 0;  // of `down` and `reached`; 0 is none
-    std::int64_t due = 0;      // of `halt` and `notify_stop`: when the actor is ended anyhow
+    std::uint64_t monitor = 0; // the number of the monitor concerned
+    std::uint64_t marker = 0;  // for `down` and `reached`: the end marker, or 0
+    std::int64_t due = 0; // for `halt` and `notify_stop`: when the actor is killed, in milliseconds
     ExitReason reason;
     std::shared_ptr<Call> work; // what `start` and `call` do
     Envelope* envelope = nullptr;
 };
 
-// Something to do in a cell's own turn.
+// Work that runs in a cell's own turn.
 class Call {
 public:
     virtual ~Call() = default;
     virtual void run(Cell& cell) = 0;
-    // The cell is gone.
+    // Called instead of `run` if the cell's actor is gone.
     virtual void refuse() noexcept {}
 };
 
@@ -75,16 +75,17 @@ template <class F> std::shared_ptr<Call> make_call(F work)
     return std::make_shared<Work>(std::move(work));
 }
 
-// What `to` is told of `actor`, or asked by it.
+// Posts a signal to `to` that is from, or about, `actor`.
 void post_signal_about(Address to, Signal::Kind kind, Address actor, std::uint64_t monitor = 0,
                        ExitReason reason = {}) noexcept;
-// Any thread. A signal to an actor that is gone is answered in its place (`down` with noproc).
+// Posts a signal from any thread. If the actor is gone, `refuse_signal` responds for it, for
+// example with `down` and the reason `noproc`.
 void post_signal(Address to, std::unique_ptr<Signal> signal) noexcept;
 void refuse_signal(Signal& signal) noexcept;
 // Runs `work` in the cell's turn.
 void post_call(Address to, std::shared_ptr<Call> work) noexcept;
 
-// Does not occur as an address: the cell takes no signals.
+// The sentinel in `Cell::signals` of a cell that accepts no signals.
 inline Signal* const no_signals = reinterpret_cast<Signal*>(1);
 
 } // namespace janus::detail

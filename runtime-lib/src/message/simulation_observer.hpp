@@ -1,7 +1,7 @@
 #pragma once
-// Witness: is told what the runtime does, so that a simulation can check it for any program. A real
-// run has none. A local message reaches it through the Observer, and so costs nothing more. Called
-// in the turn of the actor concerned.
+// A SimulationObserver is notified of what the runtime does, so that the simulator can check
+// invariants for any program. A real run has none. Local messages reach it through the Observer,
+// which avoids a second check per message. It is called in the turn of the actor concerned.
 
 #include <cstdint>
 #include <string_view>
@@ -21,7 +21,7 @@ class GrainActivation;
 struct ChildRules;
 struct SupervisorRules;
 
-// A message between two nodes, as either of them sees it.
+// A message between two nodes, as the sending or the receiving node sees it.
 struct Crossing {
     NodeId from;
     NodeId to;
@@ -36,7 +36,7 @@ public:
     // -- messages
     virtual void departs(Crossing const& message) = 0;
     virtual void arrives(Crossing const& message) = 0;
-    // A call back may pass those that wait (`@reentrant`).
+    // Called for a `@reentrant` request, which may overtake queued messages.
     virtual void overtakes(Envelope const& envelope) = 0;
     virtual void takes(Cell& cell, Envelope const& envelope) = 0;
     virtual void drops(Envelope const& envelope) = 0;
@@ -44,7 +44,7 @@ public:
     // -- grains
     virtual void wakes(GrainActivation& grain) = 0;
     virtual void writes(GrainActivation& grain, std::uint64_t write_id) = 0;
-    // `due` in milliseconds since 1970.
+    // Called when a reminder fires. `due` is in milliseconds since 1970.
     virtual void reminds(GrainActivation& grain, std::int64_t due) = 0;
 
     // -- supervisors

@@ -10,7 +10,7 @@ void Timer::wake_cell(WheelEntry& entry) noexcept
 {
     auto& timer = static_cast<Timer&>(entry);
     if (timer.wheel == nullptr) {
-        return; // the end of the runtime
+        return; // the runtime is shutting down
     }
     // The owner may free the timer as soon as it sees the flag.
     Cell& cell = *timer.cell;
@@ -25,7 +25,7 @@ std::int64_t now_milliseconds(Cell const& cell) noexcept
 
 std::int64_t due_after(Cell const& cell, Duration time) noexcept
 {
-    // Rounded up, and never shorter than asked for: the current millisecond has begun already.
+    // Round up, because part of the current millisecond has passed and a wait must never end early.
     std::int64_t const end = cell.runtime->elapsed_nanoseconds() + time.nanoseconds();
     return (end + 999'999) / 1'000'000;
 }
