@@ -1,7 +1,7 @@
-// A worker whose queue is empty. Crossing cores costs more than a thousand messages, so nobody is
-// woken for a message between actors. One idle worker at a time watches the busy ones: it naps, and
-// takes half of a ring that has had work waiting for a whole millisecond, as long as that pays, see
-// StealTrial.
+// What a worker does when its queue is empty. Moving work to another core costs more than a
+// thousand messages, so a message between actors wakes no worker. Instead, one idle worker at a
+// time watches the busy workers between short naps. It steals half of a run queue that has been
+// non-empty for a millisecond, as long as stealing pays off; see StealTrial.
 
 #include <algorithm>
 #include <utility>
@@ -18,15 +18,15 @@ namespace {
 constexpr std::int64_t min_nap = 50; // microseconds
 constexpr std::int64_t max_nap = 1'000;
 constexpr std::int64_t sustained = 1'000'000; // nanoseconds of waiting work before it is stolen
-constexpr std::int64_t eager_look = 20'000;   // nanoseconds
+constexpr std::int64_t eager_look = 20'000;   // nanoseconds of spinning in `steal_eagerly`
 
 } // namespace
 
 struct Watch {
     bool watching = false;
     std::int64_t nap = min_nap;
-    StealTrial::Sample calm;       // nothing was waiting then
-    std::int64_t shared_empty = 0; // when the shared queue was last seen so
+    StealTrial::Sample calm;       // the last sample at which no work was waiting
+    std::int64_t shared_empty = 0; // when the shared queue was last seen empty
 };
 
 void Scheduler::run_worker(Worker& worker)
@@ -70,7 +70,7 @@ Runnable* Scheduler::find_work(Worker& worker)
     }
     Watch state;
     state.shared_empty = elapsed_nanoseconds();
-    Runnable* found = worker.pick_own(); // those who waited for idleness are queued here
+    Runnable* found = worker.pick_own(); // `went_idle` may have woken cells on this worker
     while (found == nullptr && !stopping_.load(std::memory_order_seq_cst)) {
         found = watch(worker, state);
     }
@@ -86,7 +86,8 @@ Runnable* Scheduler::find_work(Worker& worker)
     return found;
 }
 
-// The last worker to run out of work: another thread may be about to answer.
+// The last active worker polls briefly, because pending work on another thread may be about to
+// finish.
 void Scheduler::poll_shared(Worker& worker) noexcept
 {
     if (pending() == 0 || !worker.is_empty() || is_polled_.exchange(true)) {
@@ -149,13 +150,13 @@ Runnable* Scheduler::watch(Worker& worker, Watch& state)
     return steal_on_trial(worker, state, now);
 }
 
-// Work has been waiting for a whole millisecond.
+// Called when work has been waiting for a whole millisecond.
 Runnable* Scheduler::steal_on_trial(Worker& worker, Watch& state, StealTrial::Sample now) noexcept
 {
     // The work stolen last may have run dry before it could be judged.
     worker.trial.judge(now);
     StealTrial::Sample const before = std::exchange(state.calm, now);
-    // Two trials at once would judge each other.
+    // Two concurrent trials would distort each other's measurements.
     bool const disturbs = !StealTrial::is_heavy(before, now) &&
                           std::any_of(workers_.begin(), workers_.end(), [&](Worker const* other) {
                               return other != &worker && other->trial.runs();
@@ -175,7 +176,7 @@ Runnable* Scheduler::steal_on_trial(Worker& worker, Watch& state, StealTrial::Sa
     return found;
 }
 
-// Stealing has paid of late: looks more closely than naps allow, but not for long.
+// Stealing has recently paid off, so spin briefly in search of work instead of napping.
 Runnable* Scheduler::steal_eagerly(Worker& worker, std::int64_t until) noexcept
 {
     do {
@@ -198,7 +199,7 @@ Worker& Scheduler::other_worker(Worker const& worker, std::size_t distance) cons
     return workers_[(worker.id + distance) % workers_.size()];
 }
 
-// A worker that rests leaves the shared queue to the others, unless they do not get to it.
+// A worker that is backing off leaves the shared queue to the others, unless they neglect it.
 Runnable* Scheduler::pop_left_over(Watch& state)
 {
     std::int64_t const now = elapsed_nanoseconds();

@@ -123,8 +123,8 @@ void Scheduler::push_shared(Runnable& runnable) noexcept
     }
 }
 
-// The last idle worker would take it from the thread that all wait for. If the busy ones do not get
-// to the shared queue, the watcher does.
+// Returns whether the last idle worker should stay asleep, to leave its CPU to the thread that does
+// the pending work. If the busy workers neglect the shared queue, the watcher takes from it.
 bool Scheduler::spares_processor() const noexcept
 {
     return active_.load(std::memory_order_seq_cst) + 1 >= workers_.size() &&
@@ -148,7 +148,8 @@ Runnable* Scheduler::pop_shared() noexcept
     return first;
 }
 
-// One at a time would be too few: actors that call each other wake others faster than that.
+// Takes a batch, because actors that call each other refill the local queue so fast that taking one
+// at a time would starve the shared queue.
 Runnable* Scheduler::take_shared(Worker& worker) noexcept
 {
     constexpr std::size_t max_batch = 64;
@@ -174,7 +175,7 @@ StealTrial::Sample Scheduler::work_done() noexcept
     };
     StealTrial::Sample sample{elapsed_nanoseconds(), 0, 0};
     for (Worker const* const worker : workers_) {
-        // A loop that gives way is one long piece of work, not many that are too short to steal.
+        // Count a loop that yields as one long turn, not as many turns that are too short to steal.
         sample.turns += count(worker->picks) - count(worker->preemptions);
         sample.messages += count(worker->messages);
     }
@@ -242,7 +243,7 @@ void Scheduler::arm(WheelEntry& timer, std::int64_t due) noexcept
 
 void Scheduler::fire_timers() noexcept
 {
-    // From here on, whoever arms a timer sets the alarm.
+    // From here on, any thread that arms a timer also sets the alarm.
     alarm_due_.store(TimerWheel::never, std::memory_order_seq_cst);
     std::int64_t const now = elapsed_milliseconds();
     for (Worker* const worker : workers_) {

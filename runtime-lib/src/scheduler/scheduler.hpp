@@ -1,7 +1,7 @@
 #pragma once
-// Scheduler: the workers of a node, their queues and its timers. It runs whatever is Runnable; what
-// a turn does, and what the things it runs wait for, is known to the class that derives from it.
-// Every member may be used on any thread unless it says otherwise.
+// Scheduler owns a node's workers, run queues and timers. It runs Runnables without knowing about
+// actors; the derived class defines what a turn does. Any thread may use a member unless it says
+// otherwise.
 
 #include <atomic>
 #include <cstdint>
@@ -29,23 +29,24 @@ namespace janus::detail {
 class Scheduler {
 public:
     struct Settings {
-        unsigned workers = 0; // 0: as many as processors
+        unsigned workers = 0; // 0 starts one worker for each CPU
         std::int64_t shutdown_milliseconds = 5'000;
         std::int64_t stuck_after_milliseconds = 30'000;
-        Seams seams; // with a log
+        Seams seams; // `log` must be set
     };
 
     Scheduler(Scheduler const&) = delete;
     Scheduler& operator=(Scheduler const&) = delete;
 
-    // -- what can run
+    // -- run queues
     void ready(Runnable& runnable) noexcept;
     void push_shared(Runnable& runnable) noexcept;
     Runnable* pop_shared() noexcept;
     bool has_shared() const noexcept { return shared_count_.load(std::memory_order_relaxed) != 0; }
-    // Also puts a share of the queue into the worker's own.
+    // Pops from the shared queue, and also moves a fair share of that queue to the worker's queue.
     Runnable* take_shared(Worker& worker) noexcept;
-    // The worker's next turn; null when its thread is to end. Only on that thread.
+    // Waits for the worker's next turn. Returns null when its thread must end. Call it on that
+    // thread.
     Runnable* next(Worker& worker)
     {
         Runnable* found = worker.pick();
@@ -57,28 +58,30 @@ public:
         }
         return found;
     }
-    // A worker has more than one thing to run: somebody should look whether it needs help.
+    // Wakes an idle worker to watch the busy workers, unless one is already watching.
     void call_watcher() noexcept;
-    // So much is pending that the thread which does it needs a processor of its own.
+    // Returns whether so much work is pending that the thread that does it needs its own CPU.
     bool awaits_many() const noexcept { return pending() >= 32; }
 
-    // -- the threads Stops and joins them; nothing runs afterwards, but for turns that do not end.
+    // -- threads
+    // Stops and joins the threads. Only stuck turns may still be running afterwards.
     void stop_threads();
-    // Some turn did not: it may still use whatever there is.
+    // Returns whether a stuck turn outlived `stop_threads`. It may still access any memory.
     bool has_lost_threads() const noexcept { return lost_threads_; }
-    // From now on turns that do not end are not waited for.
+    // Announces the shutdown, after which stuck workers are replaced sooner.
     void begin_stopping() noexcept { closing_.store(true, std::memory_order_release); }
     bool is_stopping() const noexcept { return closing_.load(std::memory_order_acquire); }
     WorkerList const& workers() const noexcept { return workers_; }
-    // By all workers up to now.
+    // Returns the total work that all workers have done so far.
     StealTrial::Sample work_done() noexcept;
-    // By a spare one, once its turn has lasted too long. False if that is over or cannot be done.
+    // Replaces a stuck worker with a spare. Returns false if its turn has ended or no spare is
+    // left.
     bool replace(Worker& worker);
-    // Its turn lasts longer than stopping may take.
+    // Returns whether the runnable's current turn has lasted longer than the shutdown timeout.
     bool is_stuck(Runnable const& runnable) noexcept;
     bool has_stuck_turn() noexcept;
-    // Blocks this thread, which is no worker, until `done` or the instant; other threads call
-    // `nudge` when it may have become true. False if it did not.
+    // Blocks the calling thread, which must not be a worker, until `done()` or the due time.
+    // Returns false on timeout. Other threads call `nudge` when `done()` may have become true.
     bool block_until(std::function<bool()> const& done, std::int64_t due_milliseconds);
     void nudge() noexcept;
 
@@ -86,9 +89,10 @@ public:
     std::int64_t start_nanoseconds() const noexcept { return started_; }
     std::int64_t elapsed_nanoseconds() noexcept { return clock_->boot_nanoseconds() - started_; }
     std::int64_t elapsed_milliseconds() noexcept { return elapsed_nanoseconds() / 1'000'000; }
-    // Milliseconds; long times are measured with the coarse clock, and never end early.
+    // Returns the time in milliseconds after `time`. Long durations use the coarse clock and are
+    // padded so that they never end early.
     std::int64_t instant_after(Duration time) noexcept;
-    // May be some milliseconds behind.
+    // Returns the elapsed time cheaply, but up to a few milliseconds behind.
     std::int64_t coarse_milliseconds() noexcept
     {
         return (clock_->coarse_nanoseconds() - started_) / 1'000'000;
@@ -100,28 +104,28 @@ public:
     Clock& clock() noexcept { return *clock_; }
     Log& log() noexcept { return *log_; }
     Executor* executor() noexcept { return executor_; }
-    // How long an actor that was told to stop may go on with what is queued, then with on_stop.
+    // Returns how long a stopping actor may take to drain its mailbox, and again to run on_stop.
     std::int64_t shutdown_milliseconds() const noexcept { return shutdown_; }
-    // At most a few each second are written; none while the system ends.
+    // Logs a rate-limited warning. It is dropped while the system is shutting down.
     void warn(std::string_view line) noexcept;
 
     /// Wakes the actors that may still be waiting without a timer; see `Worker::deferred`.
     virtual void wake_waiting(Runnable* const* first, std::uint32_t count) noexcept = 0;
-    // `Room <5> has been handling ChatMsg.Send`
+    // Returns a description such as `Room <5> has been handling ChatMsg.Send`.
     virtual std::string describe_turn(Runnable const& runnable) const = 0;
 
 protected:
     explicit Scheduler(Settings const& settings);
     ~Scheduler();
 
-    // Last in the constructor, and never with an executor: runs `run_turns` on each worker's
-    // thread.
+    // Starts the workers, which call `run_turns`. Call it last in the derived constructor, and only
+    // if there is no executor.
     void start_threads(Settings const& settings);
-    // Takes turns from `next` until there is none, on the thread of the worker.
+    // Runs turns from `next` on the worker's thread, until `next` returns null.
     virtual void run_turns(Worker& worker) = 0;
-    // No worker has anything to do. On the thread of the one that had.
+    // Called on the last active worker's thread when that worker runs out of work.
     virtual void went_idle() noexcept = 0;
-    // How much is under way elsewhere that will make work, such as commits.
+    // Returns the number of operations outside the workers, such as commits, that will create work.
     virtual std::int64_t pending() const noexcept = 0;
 
     bool has_work() const noexcept
@@ -169,7 +173,8 @@ private:
     EventCount work_;
     std::atomic<std::uint32_t> sleepers_{0};
     std::atomic<std::uint32_t> active_{0};
-    std::atomic<bool> is_polled_{false}; // the shared queue, so nobody need be woken
+    // A worker is polling the shared queue, so none need be woken
+    std::atomic<bool> is_polled_{false};
     BusyPoll polling_;
     std::atomic<bool> watched_{false};
     std::atomic<bool> stopping_{false};

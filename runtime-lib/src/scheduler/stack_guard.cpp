@@ -33,7 +33,7 @@ extern "C" void janus_on_fault(int signal, siginfo_t* info, void*)
 {
     auto const address = reinterpret_cast<std::uintptr_t>(info->si_addr);
     if (address >= guarded.begin && address < guarded.end) {
-        constexpr unsigned timeout_seconds = 2; // seconds
+        constexpr unsigned timeout_seconds = 2;
         char buffer[256];
         write_error("stack exhausted: ");
         write_error(
@@ -43,7 +43,7 @@ extern "C" void janus_on_fault(int signal, siginfo_t* info, void*)
             {buffer, message_describer.load(std::memory_order_relaxed)(buffer, sizeof buffer)});
         write_error(" (infinite or very deep recursion)\n");
     }
-    // The same instruction faults again, and now as if nobody had listened.
+    // The instruction faults again after the return, and the previous handler then gets the signal.
     ::sigaction(signal, signal == SIGBUS ? &previous_bus_action : &previous_segv_action, nullptr);
 }
 

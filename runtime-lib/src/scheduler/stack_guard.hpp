@@ -1,13 +1,13 @@
 #pragma once
-// StackGuard: a thread with one says what it was doing when its stack is exhausted, which is by
-// recursion without an end, before the process dies of it. Sanitizers do that themselves.
+// StackGuard reports which actor and message overflowed a thread's stack, before the process dies.
+// It is disabled in sanitizer builds, which have their own report.
 
 #include <cstddef>
 #include <memory>
 
 namespace janus::detail {
 
-// Of the thread that makes it, as long as it lives.
+// Guards the constructing thread while the object exists.
 class StackGuard {
 public:
     StackGuard();
@@ -19,12 +19,12 @@ private:
     std::unique_ptr<char[]> handler_stack_;
 };
 
-// Puts a description of what this thread does into the buffer and returns its length. Called by a
-// signal handler, on the thread concerned.
+// Writes a description of the thread's activity into the buffer and returns its length. A signal
+// handler calls it on that thread.
 using DescribeThread = std::size_t (*)(char* buffer, std::size_t size) noexcept;
 
-// From now on, for the whole process. Faults that are no exhausted stack go where they went before.
-// `message` may take memory, and hence wait for ever; the process then ends without it.
+// Installs the process-wide handler. Every fault is then passed on to the previous handler.
+// `message` may allocate and could therefore deadlock, in which case an alarm ends the process.
 void report_exhausted_stacks(DescribeThread actor, DescribeThread message);
 
 } // namespace janus::detail

@@ -1,10 +1,9 @@
 #pragma once
-// StealTrial: whether taking actors from another worker's queue pays. Actors that mostly talk to
-// each other get less done on two cores than on one, because each message then crosses between
-// them; how much the actors compute for a message cannot be seen from outside. So the worker that
-// steals compares what the system got done before and after. If much was gained, it steals eagerly
-// for a while; if little, it gives the actors back and rests, each time twice as long. Only that
-// worker's thread, except for `runs`.
+// StealTrial measures whether stealing actors from another worker pays off. Actors that mostly
+// exchange messages run slower on two cores than on one, and the scheduler cannot see how much they
+// compute per message. The stealing worker therefore compares the system's throughput before and
+// after a steal. After a clear gain it steals eagerly for a while. Otherwise it returns the actors
+// and backs off exponentially. Only that worker's thread may use it, except for `runs`.
 
 #include <algorithm>
 #include <atomic>
@@ -17,19 +16,18 @@ public:
     // The work that all workers have done up to an instant.
     struct Sample {
         std::int64_t nanoseconds = 0;
-        std::int64_t turns = 0;    // one that has given way drops out until it goes on
-        std::int64_t messages = 0; // beyond the first of a turn
+        std::int64_t turns = 0;    // excludes turns that yielded inside a loop
+        std::int64_t messages = 0; // excludes the first message of each turn
     };
-    // Unknown: before it began to steal one turn took all the time, which tells nothing about the
-    // others.
+    // `unknown` means that too few turns ran before the steal to provide a baseline.
     enum class Verdict : std::uint8_t { open, paid, lost, unknown };
 
-    // At first a system gets faster by itself, as its memory is touched for the first time.
+    // A new system speeds up by itself as its page faults subside, which would distort a trial.
     static bool is_too_early(Sample now) noexcept { return now.nanoseconds < warm_up; }
-    // Long turns are worth a core of their own.
+    // Returns whether turns are long enough to be worth their own core.
     static bool is_heavy(Sample before, Sample now) noexcept { return rate(before, now) < cheap; }
 
-    // The first one, at `now`; work had been waiting since `before`.
+    // Starts a trial for a steal at `now`. Work had been waiting since `before`.
     void begin(Sample before, Sample now) noexcept
     {
         rate_before_ = rate(before, now);
@@ -41,7 +39,7 @@ public:
     }
     bool runs() const noexcept { return runs_.load(std::memory_order_relaxed); }
 
-    // Whether `judge` can tell. To look at what the others get done slows them down.
+    // Returns whether `judge` can decide. Check it first, because sampling slows the other workers.
     bool is_due(std::int64_t nanoseconds) const noexcept
     {
         return runs() && nanoseconds - begun_.nanoseconds >= duration;
@@ -72,21 +70,21 @@ public:
     {
         return runs() || nanoseconds < eager_until_;
     }
-    // Whether so many waiting actors are worth the way to another core.
+    // Returns whether this many queued actors are enough work to move to another core.
     bool is_worth(std::uint32_t queued) const noexcept { return queued * turn_time_ >= worth; }
 
-    static constexpr std::int64_t duration = 2'000'000; // nanoseconds, as all times here
+    static constexpr std::int64_t duration = 2'000'000; // all times here are in nanoseconds
     static constexpr std::int64_t warm_up = 20'000'000;
     static constexpr std::int64_t min_turns = 10;
     static constexpr std::int64_t eager_time = 50'000'000;
     static constexpr std::int64_t min_backoff = 20'000'000;
     static constexpr int max_doublings = 5;
     static constexpr double min_gain = 1.2;
-    static constexpr double cheap = 500; // turns and messages in a millisecond
+    static constexpr double cheap = 500; // turns and messages per millisecond
     static constexpr std::int64_t worth = 20'000;
 
 private:
-    // In a millisecond.
+    // Returns the turns and messages per millisecond between two samples.
     static double rate(Sample from, Sample to) noexcept
     {
         std::int64_t const done = to.turns - from.turns + to.messages - from.messages;
@@ -99,7 +97,7 @@ private:
     bool knows_before_ = false;
     int losses_ = 0;
     double rate_before_ = 0;
-    std::int64_t turn_time_ = 0; // before the first one
+    std::int64_t turn_time_ = 0; // the average length of a turn before the trial
     Sample begun_;
     std::int64_t rests_until_ = 0;
     std::int64_t eager_until_ = 0;

@@ -1,7 +1,7 @@
 #pragma once
-// Strand: things that never run at the same time because they share variables: a task and the code
-// that spawned it, or everybody who uses module-level variables. A turn enters its strand and
-// leaves it at its end; who comes meanwhile queues here instead of in a run queue. Any thread.
+// A Strand serialises the turns of cells that share variables, such as a task and its spawner, or
+// all users of module-level variables. A turn enters its strand first and leaves it at its end.
+// Cells that arrive meanwhile queue in the strand. Any thread may use it.
 
 #include <atomic>
 #include <cstdint>
@@ -21,11 +21,12 @@ public:
     Strand(Strand const&) = delete;
     Strand& operator=(Strand const&) = delete;
 
-    // False: another turn is inside, and this one is made ready when it is the next. It may itself
-    // be the one inside: woken as soon as it waits, it can come before its turn is over.
+    // Returns false if another turn is inside, and schedules the runnable again when it is next.
+    // That turn may be the runnable's own previous turn, because a cell can be woken as soon as it
+    // parks.
     bool enter(Runnable& runnable) noexcept;
     void leave() noexcept;
-    // Instead of leaving: nobody else enters before its next turn.
+    // Ends a turn without leaving, so that no other cell enters before this runnable's next turn.
     void reserve_for(Runnable& runnable) noexcept;
 
     void keep() noexcept { owners_.fetch_add(1, std::memory_order_relaxed); }
@@ -43,7 +44,7 @@ private:
     std::atomic<std::uint32_t> owners_{0};
     Lock lock_;
     bool is_taken_ = false;
-    Runnable* reserved_for_ = nullptr; // only while it is taken
+    Runnable* reserved_for_ = nullptr; // meaningful only while is_taken_ is set
     Runnable* first_ = nullptr;
     Runnable* last_ = nullptr;
 };

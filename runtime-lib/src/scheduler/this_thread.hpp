@@ -1,6 +1,6 @@
 #pragma once
-// The thread's `Current` without a call, for functions of the runtime that never suspend. Anything
-// that may be inlined into a coroutine uses `current()`.
+// Inline access to the thread's `Current`, for runtime functions that never suspend. Code that may
+// be inlined into a coroutine must use `current()` instead.
 
 #include <janus/detail/scheduler/current.hpp>
 

@@ -1,7 +1,8 @@
 #pragma once
-// TimeSlice: the turn of a loop that has given way before. A turn's rounds are sized for ones that
-// do some work; with the briefest it would be over before their data is in the cache. So if they
-// were used up in no time, the turn gets more, once. Only the worker's thread.
+// TimeSlice extends the turn of a loop that has yielded before. The iteration budget suits loops
+// that do some work, so a very tight loop would yield before its data is in the cache. A turn that
+// uses up its budget very quickly therefore gets one extension. Only the worker's thread may use
+// it.
 
 #include <cstdint>
 #include <utility>
@@ -13,14 +14,14 @@ public:
     static constexpr std::int64_t max_extensible_time = 8'000; // nanoseconds
     static constexpr std::uint16_t extra_iterations = 30'000;
 
-    // A turn is known by the number of its pick, from 1.
+    // Starts to time a turn. `pick` is the worker's turn counter, which starts at 1.
     void begin(std::uint64_t pick, std::int64_t nanoseconds) noexcept
     {
         pick_ = pick;
         begun_ = nanoseconds;
     }
 
-    // The turn's rounds are used up. True: it gets `extra_iterations`.
+    // Called when the budget is used up. Returns whether the turn gets `extra_iterations`.
     bool extend(std::uint64_t pick, std::int64_t nanoseconds) noexcept
     {
         return std::exchange(pick_, 0) == pick && nanoseconds - begun_ < max_extensible_time;

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::int64_t furthest = std::int64_t{1} << 40;
 
-// The position of a linked timer is kept in `previous` of the first one as a tagged slot number.
+// The first timer of a slot stores the slot's number, tagged with bit 0, in `previous`.
 WheelEntry* slot_marker(std::size_t level, std::size_t slot)
 {
     return reinterpret_cast<WheelEntry*>(((level * 64 + slot) << 1) | 1);

@@ -1,7 +1,8 @@
 #pragma once
-// TimerWheel: pending deadlines in milliseconds, in seven levels of 64 slots; arming and
-// disarming take constant time. Any thread may use it; timers fire on the thread that advances it,
-// under the wheel's lock, so what they do must not arm or disarm.
+// TimerWheel is a hierarchical timing wheel (Varghese and Lauck, 1987) with seven levels of 64
+// slots and a resolution of one millisecond. Arming and disarming take constant time. Any thread
+// may use it. Timers fire on the advancing thread under the wheel's lock, so their actions must not
+// arm or disarm timers.
 
 #include <array>
 #include <cstddef>
@@ -14,7 +15,7 @@
 
 namespace janus::detail {
 
-// Shorter times are measured and armed exactly when they begin.
+// Waits shorter than this use the precise clock instead of the coarse one.
 inline constexpr Duration long_wait = seconds(1);
 
 class TimerWheel {
@@ -25,10 +26,10 @@ public:
     void remove(WheelEntry& timer) noexcept;
     // Fires everything due up to and including `now`.
     void advance(std::int64_t now) noexcept;
-    // At the end of the runtime, when no thread uses it any more: a delayed send, which nobody else
-    // holds, is given back; the other timers are only forgotten.
+    // Removes all timers when the runtime ends and no thread uses the wheel. Each action runs with
+    // a null `wheel`, so that delayed sends can release themselves.
     void close() noexcept;
-    // No timer fires before this instant; at it, `advance` may merely place timers anew.
+    // Returns a lower bound for the next firing. At that time `advance` may only cascade timers.
     std::int64_t next_due() noexcept;
 
 private:

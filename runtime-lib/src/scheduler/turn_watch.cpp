@@ -9,9 +9,10 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::int64_t max_turn = 200'000;         // nanoseconds
-constexpr std::int64_t max_queue_wait = 1'000'000; // behind one turn, where there are others
-constexpr std::int64_t min_pause = 200;            // microseconds
+constexpr std::int64_t max_turn = 200'000; // nanoseconds
+// Nanoseconds until the queue goes to other workers
+constexpr std::int64_t max_queue_wait = 1'000'000;
+constexpr std::int64_t min_pause = 200; // microseconds
 constexpr std::int64_t max_pause = 1'000;
 constexpr std::int64_t reported_after = 1'000; // milliseconds
 constexpr int calm_looks_before_sleep = 20;
@@ -55,7 +56,7 @@ bool TurnWatch::look_at(Worker& worker, Seen& seen, std::int64_t now)
     if (age < max_turn) {
         return false;
     }
-    // The turn may have ended meanwhile; then another one is a little shorter.
+    // If the turn has ended meanwhile, this merely shortens the runnable's next turn.
     runnable->messages_left.store(0, std::memory_order_relaxed);
     runnable->iterations_left.store(0, std::memory_order_relaxed);
     worker.others_first.store(true, std::memory_order_relaxed);

@@ -1,8 +1,8 @@
 #pragma once
-// TurnWatch: looks at the running turns so that the workers need no clock. A turn that lasts 200 µs
-// ends at the next message or round; after a millisecond the other workers take what waits behind
-// it; after a second it is reported; later a spare worker stands in for its worker. Called on one
-// thread; the notes in the workers are for any.
+// TurnWatch samples the running turns from its own thread, so that workers need not read a clock. A
+// turn that has lasted 200 µs ends at its next message or loop iteration. After a millisecond the
+// worker's queue is handed to the other workers, after a second the turn is logged, and eventually
+// a spare worker replaces the stuck one.
 
 #include <cstdint>
 #include <vector>
@@ -20,7 +20,8 @@ public:
 
     TurnWatch(Scheduler& scheduler, Limits limits) : scheduler_(scheduler), limits_(limits) {}
 
-    // In so many microseconds it wants to look again; 0: when somebody works.
+    // Checks all workers. Returns the microseconds until the next check, or 0 to sleep until a
+    // worker becomes active.
     std::int64_t look();
 
 private:
@@ -32,7 +33,7 @@ private:
         bool reported = false;
     };
 
-    // True if the turn lasts too long.
+    // Returns whether the worker's turn has lasted too long.
     bool look_at(Worker& worker, Seen& seen, std::int64_t now);
     void look_after_stuck(Worker& worker, Seen& seen, std::int64_t milliseconds);
     void report(Worker const& worker, Seen const& seen, std::int64_t milliseconds,

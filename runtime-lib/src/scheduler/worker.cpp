@@ -10,9 +10,9 @@ namespace janus::detail {
 
 namespace {
 
-// How often a busy worker looks at the shared queue first.
+// A busy worker checks the shared queue first once in this many picks.
 constexpr std::uint32_t shared_queue_interval = 64;
-// How often it looks whether time has passed, while timers are put off.
+// A worker with deferred timers reads the clock once in this many picks.
 constexpr std::uint32_t clock_interval = 16;
 constexpr std::int64_t deferred_flush_interval = 8; // milliseconds; far less than `long_wait`
 
@@ -31,7 +31,7 @@ void Worker::push_back(Runnable& runnable) noexcept
 
 Runnable* Worker::pop_ring() noexcept
 {
-    // Not only the owner comes here, see `take_over`.
+    // Other threads also pop from the ring; see `take_over`.
     std::uint32_t first = head.load(std::memory_order_acquire);
     while (first != tail.load(std::memory_order_acquire)) {
         Runnable* const runnable = ring[first % ring_size].load(std::memory_order_relaxed);
@@ -150,7 +150,7 @@ bool Worker::gives_back() noexcept
     return true;
 }
 
-// Not only by the owner, see `take_over`.
+// Other threads call this too; see `take_over`.
 void Worker::share_ring() noexcept
 {
     while (Runnable* const runnable = pop_ring()) {

@@ -1,9 +1,9 @@
 #pragma once
-// Worker: one thread's run queue. The slot `lifo` holds the actor that was made ready last: a
-// message is usually answered on the core that has it in its cache. The ring can be stolen from;
-// what does not fit goes to the runtime's shared queue. What only the owner touches can be taken
-// over all the same while the owner is in a turn: it says when it is inside of its own things, and
-// the taker makes sure by a barrier that both see what the other one said.
+// A Worker is one thread's run queue. The `lifo` slot holds the most recently woken actor, so that
+// a message is usually handled on the core that has it in its cache. Other workers can steal from
+// the ring, and what does not fit into it goes to the shared queue. While the owner is in a long
+// turn, another thread can also take over its private state. For that, the owner sets `inside` and
+// reads `taken`, the other thread does the reverse, and an asymmetric barrier orders the two.
 
 #include <array>
 #include <atomic>
@@ -25,37 +25,38 @@ class Scheduler;
 
 struct alignas(128) Worker {
     static constexpr std::uint32_t ring_size = 2048;
-    static constexpr std::uint32_t lifo_limit = 64; // then the ring gets its turn
+    // Consecutive LIFO turns before the ring is served
+    static constexpr std::uint32_t lifo_limit = 64;
 
     Worker(Scheduler& owner, std::uint32_t number) : scheduler(&owner), id(number) {}
 
-    // How far a turn has gone wrong; the watcher's notes.
+    // TurnWatch's assessment of the worker's current turn.
     enum class Health : std::uint8_t { none, stuck, replaced };
 
     Scheduler* const scheduler;
     std::uint32_t const id;
     std::uint32_t lifo_runs = 0;
     Runnable* lifo = nullptr;
-    Runnable* free = nullptr; // to be used anew by who runs on this worker
+    Runnable* free = nullptr; // the worker's free list of cells
     std::uint32_t free_count = 0;
     bool called_watcher = false;
-    // Actors that wait for an answer with a distant deadline. Most are answered before anybody
-    // looks here; the rest are woken and then arm their timers.
+    // Actors that wait for a reply with a distant deadline and have no timer yet. Most get their
+    // reply before this list is flushed. The others are woken and then arm their timers.
     std::atomic<std::uint32_t> deferred_count{0};
     std::int64_t deferred_since = 0; // coarse milliseconds
     std::array<Runnable*, 8192> deferred{};
     std::atomic<std::uint64_t> picks{0};
-    std::atomic<std::uint64_t> messages{0};    // beyond the first of a turn
+    std::atomic<std::uint64_t> messages{0};    // excludes the first message of each turn
     std::atomic<std::uint64_t> preemptions{0}; // turns that ended in the middle of a loop
-    StealTrial trial;                          // of what this worker has stolen
-    std::atomic<Runnable*> running{nullptr};   // in the turn of this pick; null while idle
-    std::atomic<bool> others_first{false};     // the next pick looks at the queues first
-    std::atomic<bool> inside{false};           // the owner is at its own things
-    std::atomic<bool> taken{false};            // they are somebody else's until the turn ends
+    StealTrial trial;                          // judges this worker's steals
+    std::atomic<Runnable*> running{nullptr};   // null while idle
+    std::atomic<bool> others_first{false};     // the next pick prefers the queues to `lifo`
+    std::atomic<bool> inside{false};           // the owner is accessing its private state
+    std::atomic<bool> taken{false}; // the private state is taken over until the turn ends
     std::atomic<Health> health{Health::none};
     std::atomic<bool> ended{false}; // the thread runs no more turns
     Lock taking;
-    std::uint64_t dice = 0; // for fair choices in its turns
+    std::uint64_t dice = 0; // the state for fair choices in `select`
     TimerWheel timers;
     TimeSlice slice;
     pthread_t thread{}; // the owner; guarded by `taking`
@@ -68,17 +69,18 @@ struct alignas(128) Worker {
         return tail.load(std::memory_order_relaxed) - head.load(std::memory_order_relaxed);
     }
 
-    // Only on its own thread.
+    // Adds to `messages`. Call it only on the worker's thread.
     void count_messages(std::uint64_t more) noexcept
     {
         messages.store(messages.load(std::memory_order_relaxed) + more, std::memory_order_relaxed);
     }
 
-    // The running actor goes on with a loop that gave way. Only on its own thread, as the next two.
+    // Called when a loop continues after yielding. Only the worker's thread may call this function
+    // and the next two.
     void begin_slice() noexcept;
-    // It has used up its rounds. True: it has got more.
+    // Called when the loop has used up its iterations. Returns whether it was granted more.
     bool extend_slice(Runnable& runnable) noexcept;
-    // It gives way.
+    // Called when the loop yields.
     void preempt() noexcept
     {
         others_first.store(true, std::memory_order_relaxed);
@@ -86,7 +88,7 @@ struct alignas(128) Worker {
                           std::memory_order_relaxed);
     }
 
-    // Only in a turn of its own.
+    // Returns whether nothing is queued. Call it only on the worker's thread.
     bool is_empty() noexcept
     {
         if (!enter()) {
@@ -97,7 +99,7 @@ struct alignas(128) Worker {
         return !has_next && queued() == 0;
     }
 
-    // Runs soon, on this worker.
+    // Schedules the runnable to run next on this worker.
     void schedule(Runnable& runnable) noexcept
     {
         if (!enter()) [[unlikely]] {
@@ -111,10 +113,10 @@ struct alignas(128) Worker {
             push_back(*before);
         }
     }
-    // Runs after everything that is queued here.
+    // Schedules the runnable after everything that is queued here.
     void push_back(Runnable& runnable) noexcept;
     Runnable* pick() noexcept;
-    // Only what is queued here.
+    // Like `pick`, but ignores the shared queue.
     Runnable* pick_own() noexcept;
     /// Promises to wake the actor within a few milliseconds. Returns false if this worker cannot
     /// promise that, because it has been taken over.
@@ -134,15 +136,15 @@ struct alignas(128) Worker {
     }
     /// Wakes all actors in `deferred`, which is empty afterwards. Only on the worker's own thread.
     void flush_deferred() noexcept;
-    // Takes half of the other one's ring and returns one of the actors.
+    // Steals half of the victim's ring and returns one of the stolen actors, or null.
     Runnable* steal_from(Worker& victim) noexcept;
 
-    // By another thread: gives all that waits here to the others. False if the owner is not in a
-    // turn.
+    // Moves everything that waits on this worker to the shared queue. Another thread calls it.
+    // Returns false if the owner is accessing its private state.
     bool take_over() noexcept;
-    // The turn has ended. False: the worker has been replaced.
+    // Reclaims the private state after a takeover. Returns false if the worker has been replaced.
     bool come_back() noexcept;
-    // For good. False if the turn has ended after all.
+    // Takes the worker over permanently. Returns false if its turn has ended meanwhile.
     bool retire() noexcept;
     bool is_replaced() const noexcept
     {
@@ -153,14 +155,14 @@ struct alignas(128) Worker {
         return health.load(std::memory_order_acquire) != Health::none &&
                !ended.load(std::memory_order_acquire);
     }
-    // The thread ends: the others take what is left.
+    // Moves the remaining work to the shared queue when the thread ends.
     void hand_over() noexcept;
 
 private:
     bool enter() noexcept
     {
         inside.store(true, std::memory_order_relaxed);
-        // The compiler keeps the order; that the processor does is up to the one who takes over.
+        // A compiler barrier is enough here, because `take_over` forces the CPU barrier.
         asm volatile("" : : : "memory");
         if (taken.load(std::memory_order_relaxed)) [[unlikely]] {
             leave();
@@ -171,7 +173,7 @@ private:
     void leave() noexcept { inside.store(false, std::memory_order_release); }
     Runnable* take_lifo() noexcept;
     void look_at_clock() noexcept;
-    // Work that did not pay to steal goes on: the others take what is queued here.
+    // If a steal did not pay off, moves this worker's queue to the shared queue and returns true.
     bool gives_back() noexcept;
     void share_ring() noexcept;
     Runnable* pop_ring() noexcept;

@@ -1,6 +1,6 @@
 #pragma once
-// WorkerList: the workers of a runtime. Spare ones are added while others read it; none is ever
-// taken out. One thread adds, any thread reads.
+// WorkerList holds the workers of a runtime. One thread may append spare workers while other
+// threads read the list. Workers are never removed.
 
 #include <array>
 #include <atomic>
@@ -25,7 +25,7 @@ public:
         }
     }
 
-    // Room for so many, and for spare ones.
+    // Allocates space for `count` workers and all spares.
     void reserve(std::size_t count)
     {
         places_ = std::make_unique<Worker*[]>(count + max_spares);
