@@ -19,8 +19,8 @@ namespace janus {
 
 namespace {
 
-// A function that waits for a token. It runs in its owner, whose variables it may use, unless that
-// has ended or begun anew.
+// A callback of a token. It runs in the cell that registered it, so it may use that cell's
+// variables. It is skipped if that cell has ended or was restarted.
 class Callback final : public detail::Call {
 public:
     explicit Callback(Function<void()> function) : function_(std::move(function))
@@ -43,7 +43,7 @@ public:
 
     void run(detail::Cell& cell) override
     {
-        // Nobody called it who could be told.
+        // There is no caller to receive an exception, so log it.
         try {
             call(cell);
         } catch (Panic const& panic) {
@@ -55,7 +55,7 @@ public:
 
 private:
     Function<void()> function_;
-    detail::Address owner_; // nobody: made outside of the system
+    detail::Address owner_; // empty if it was registered outside any actor
     std::uint64_t incarnation_ = 0;
 };
 

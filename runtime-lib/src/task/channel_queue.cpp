@@ -46,7 +46,7 @@ void ChannelQueue::unlink(ChannelOperation& operation) noexcept
     operation.linked = false;
 }
 
-// The first that waits and can still be completed; it is the caller's to complete.
+// Claims the first waiting operation that is still undecided. The caller must complete it.
 ChannelOperation* ChannelQueue::claim_partner(List& list) noexcept
 {
     for (ChannelOperation* one = list.first; one != nullptr; one = one->next) {
@@ -57,7 +57,7 @@ ChannelOperation* ChannelQueue::claim_partner(List& list) noexcept
     return nullptr;
 }
 
-// Its value is where it belongs: the owner may go on. Nothing of it may be touched afterwards.
+// Wakes the owner of a completed operation, which must not be touched afterwards.
 void ChannelQueue::settle(ChannelOperation& operation) noexcept
 {
     unlink(operation);
@@ -68,7 +68,8 @@ void ChannelQueue::settle(ChannelOperation& operation) noexcept
 
 bool ChannelQueue::attempt_locked(bool sends, void* slot)
 {
-    // Or tasks that only pass values on would seem to compute, and be spread over the cores.
+    // Count the operation as a message. Otherwise tasks that only pass values would look CPU-bound
+    // and be spread over the cores.
     if (Worker* const worker = this_thread().worker) {
         worker->count_messages(1);
     }
@@ -188,7 +189,7 @@ bool OneOperation::is_ready(Waiter const& waiter) noexcept
 
 int OneOperation::end_wait() noexcept
 {
-    // Who settles an operation has taken it out of its queue.
+    // The thread that settled the operation has already removed it from its queue.
     Selection& selection = wait_->selection;
     int const outcome = selection.is_settled() ? selection.outcome()
                                                : selection.withdraw(std::array{&wait_->operation});

@@ -11,7 +11,7 @@ namespace janus {
 
 struct Context::State {
     bool everything = true;
-    List<String> capabilities; // unless it has everything
+    List<String> capabilities; // ignored if `everything` is set
     CancelToken token;
 
     bool has(String const& capability) const

@@ -18,7 +18,7 @@ namespace janus {
 
 namespace {
 
-// Cancels a group with a context, as long as it lives.
+// Cancels a group when a context is cancelled or expires, for as long as this object exists.
 class Watch {
 public:
     Watch(std::shared_ptr<detail::TaskGroup> const& group, Context const& context)
@@ -114,7 +114,7 @@ NurseryOutcome Closing::await_resume()
 bool Closing::is_ready(Waiter const& waiter) noexcept
 {
     detail::TaskGroup& group = *static_cast<Closing const&>(waiter).group_;
-    // Told to give up itself, the block passes that on and still waits for every task.
+    // If the block's own task is cancelled, pass that on, but still wait for every task.
     if (!group.is_cancelled() && detail::must_cancel(group.parent())) {
         group.cancel();
     }
@@ -130,7 +130,7 @@ NurseryOutcome::NurseryOutcome(bool cancelled, std::exception_ptr failure)
         } catch (EscapedError const& escaped) {
             where_ = escaped.where();
         } catch (...) {
-            panicked_ = true; // a panic knows its own place
+            panicked_ = true; // a panic carries its own location
         }
         error_ = detail::describe_failure(failure_).error;
         result_.value = NurseryResult::child_failed{error_};

@@ -14,7 +14,7 @@ namespace detail {
 
 namespace {
 
-// Locks every queue once, in the order of their addresses: two selections cannot block each other.
+// Locks each queue once, in address order, so that two selections cannot deadlock.
 class AllLocked {
 public:
     using LockOf = SpinLock& (*)(ChannelQueue&);
@@ -36,7 +36,8 @@ public:
     }
 
 private:
-    // They are few, since each is written out in the program.
+    // Returns the queue with the next higher address. A linear search is enough, because each case
+    // is written out in the program.
     ChannelQueue* after(ChannelQueue const* last) const noexcept
     {
         ChannelQueue* next = nullptr;
@@ -62,9 +63,9 @@ std::size_t pick_start_index(Cell& cell, std::size_t count) noexcept
     if (worker == nullptr) {
         return (cell.runtime->random().next() >> 32) * count >> 32;
     }
-    // Steps of the golden ratio (a Weyl sequence): every n-th of them is spread evenly too, so no
-    // select that shares the worker is short-changed. Unlike random ones the processor foresees
-    // them.
+    // Step by the golden ratio (a Weyl sequence). Every n-th element is also evenly distributed, so
+    // the choice is fair for each select on this worker. Unlike with random numbers, the CPU can
+    // predict the resulting branches.
     std::uint64_t& dice = worker->dice;
     dice = (dice != 0 ? dice : cell.runtime->random().next()) + 0x9E3779B97F4A7C15U;
     return (dice >> 32) * count >> 32;
@@ -131,7 +132,8 @@ Selecting::Wait::Wait()
     if (!detail::may_continue(cell)) {
         return false;
     }
-    // One lock at a time will do to find a case that is ready; to know that none is takes all.
+    // Finding a ready case needs only one lock at a time. Proving that none is ready needs all
+    // locks.
     std::size_t at = detail::pick_start_index(cell, operations_.size());
     for (std::size_t left = operations_.size(); left > 0; --left) {
         if (operations_[at]->queue->attempt(*operations_[at])) {

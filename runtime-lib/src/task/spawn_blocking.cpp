@@ -11,7 +11,7 @@
 
 namespace janus::detail {
 
-// The side thread and the actor agree here on who is still there.
+// Tells the pool thread which cell to wake, if the actor is still waiting.
 struct BlockingJob::Rendezvous {
     Lock lock;
     Cell* cell = nullptr;
@@ -60,7 +60,8 @@ bool BlockingWait::await_suspend(std::coroutine_handle<> caller)
     return true;
 }
 
-// Files and other machines must not learn what a grain's earlier turns may yet fail to store.
+// Delays the job until a grain's earlier turns are committed, so that files and other machines
+// never see state that may still be lost.
 bool BlockingWait::is_ready(Waiter const& waiter) noexcept
 {
     auto const& self = static_cast<BlockingWait const&>(waiter);

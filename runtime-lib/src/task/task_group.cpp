@@ -81,7 +81,7 @@ void TaskGroup::ended(TaskRecord& record) noexcept
     if (fails) {
         cancel();
     }
-    // The parent may close the group as soon as it sees the last one gone.
+    // The parent may destroy the group as soon as it sees that the last task is gone.
     Cell& parent = parent_;
     if (pending_.fetch_sub(1, std::memory_order_acq_rel) == 1 || fails) {
         wake(parent);
@@ -168,11 +168,11 @@ NurseryOutcome TaskGroup::close(BlockExit& exit)
             return false;
         }
     }();
-    // The block awaited a task that failed: so does the nursery.
+    // If the block failed by awaiting a failed task, the nursery reports that failure itself.
     bool const by_task = exit.failed() && exit.failure() == awaited_;
     awaited_ = nullptr;
-    // The code around the nursery was cancelled too: that goes on. Otherwise the interruption of
-    // the block was this nursery's own, and how it ended says more.
+    // If the code around the nursery was cancelled too, that cancellation propagates. Otherwise
+    // this nursery interrupted the block, and its outcome replaces the block's exception.
     if (must_cancel(parent_)) {
         if (!exit.failed() || by_task) {
             exit.set_failure(std::make_exception_ptr(Cancelled(std::source_location())));

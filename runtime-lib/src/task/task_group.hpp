@@ -1,7 +1,7 @@
 #pragma once
-// TaskGroup: a nursery from inside: its running tasks, those that wait for a place, the first
-// failure. The tasks a cell spawns outside of any nursery are a group too; it has no block, and a
-// failure stays with its task. Any thread, unless said otherwise.
+// TaskGroup implements a nursery. It tracks the running tasks, the tasks that wait to start, and
+// the first failure. The tasks that a cell spawns outside any nursery also form a group, in which a
+// failure affects only its own task. Any thread may use a member unless it says otherwise.
 
 #include <atomic>
 #include <cstdint>
@@ -31,19 +31,20 @@ public:
     bool is_nursery() const noexcept { return kind_ == Kind::nursery; }
     void cancel() noexcept;
     bool is_closed() noexcept;
-    // False: the task must wait for a place; it is woken when there is one.
+    // Adds a task. Returns false if the limit is reached, and wakes the task later when it may
+    // start.
     bool enter(TaskRecord& record);
     void ended(TaskRecord& record) noexcept;
     bool is_empty() const noexcept { return pending_.load(std::memory_order_acquire) == 0; }
 
-    // Somebody awaited a task that failed so.
+    // Records that awaiting a task has rethrown `failure`.
     void note_awaited(std::exception_ptr const& failure) noexcept;
 
-    // Only on the parent's turn.
+    // Use the following members only in the parent's turn.
     void abandon() noexcept override;
     void notify_stop(std::int64_t limit) override;
     NurseryOutcome close(BlockExit& exit);
-    std::shared_ptr<void> watch; // what cancels it from outside, until it is closed
+    std::shared_ptr<void> watch; // cancels the group with its context, until the group is closed
 
 private:
     void unlink(TaskRecord& record) noexcept;
@@ -61,7 +62,7 @@ private:
     std::deque<TaskRecord*> waiting_;
     bool failed_ = false;
     std::exception_ptr failure_;
-    std::exception_ptr awaited_; // the last one that the parent saw; only on its turn
+    std::exception_ptr awaited_; // the last failure that the parent awaited; used only in its turn
 };
 
 } // namespace janus::detail

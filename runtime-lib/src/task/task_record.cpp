@@ -38,8 +38,8 @@ private:
     std::shared_ptr<TaskRecord> record_;
 };
 
-// A link in the chain of who asks whom: the spawner waits for the task. It counts as answered while
-// that is not so.
+// Links a task to its spawner in the call chain. The link counts as completed while the spawner is
+// not waiting for the task.
 class TaskLink final : public ReplySlot {
 public:
     TaskLink(Cell& spawner, bool is_awaited) : ReplySlot(own_operations)
@@ -63,7 +63,7 @@ std::shared_ptr<TaskGroup> loose_group(Cell& cell)
     return std::static_pointer_cast<TaskGroup>(cold_state.loose_tasks);
 }
 
-// The new cell takes these over from the one that spawns it.
+// Copies the actor, call chain, strand and stop deadline of the spawner to the task's cell.
 void inherit(Cell& cell, Cell& spawner, ReplySlot* link, bool shares)
 {
     ColdState& cold_state = cold_state_of(cell);
@@ -77,7 +77,7 @@ void inherit(Cell& cell, Cell& spawner, ReplySlot* link, bool shares)
     }
 }
 
-// Behind what is queued, so that tasks begin in the order they were spawned in.
+// Schedules the task at the back of the queue, so that tasks start in the order of their spawning.
 void run_soon(Cell& cell) noexcept
 {
     Worker* const worker = current().worker;
@@ -101,7 +101,7 @@ void TaskRecord::cancel() noexcept
 {
     cancelled_.store(true, std::memory_order_release);
     if (!is_done()) {
-        // A cell is never given back, and one that has ended does not mind.
+        // This is safe even if the task has just ended, because cells are never freed.
         wake(*cell_.cell);
     }
 }
@@ -121,7 +121,7 @@ void TaskRecord::fail(std::exception_ptr failure) noexcept
     try {
         std::rethrow_exception(failure_);
     } catch (Cancelled const&) {
-        // Giving up when told to is no failure.
+        // Ending because of cancellation is not a failure.
     } catch (...) {
         error_ = failure_;
     }
@@ -171,7 +171,7 @@ Address start_task(Behaviour behaviour, std::shared_ptr<TaskRecord> record,
     Cell& cell = open_cell(*spawner.runtime);
     cell.idleness.store(in_background, std::memory_order_relaxed);
     cell.owner.store(Owner::function, std::memory_order_relaxed);
-    // Nobody asks a function: only what it handles itself makes a chain.
+    // A function such as `main` cannot be asked, so it needs a link only if it is part of a chain.
     if (spawner.request != 0 || spawner.owner.load(std::memory_order_relaxed) != Owner::function) {
         record->link_ = new TaskLink(spawner, record->group_->is_nursery());
     }
@@ -180,7 +180,7 @@ Address start_task(Behaviour behaviour, std::shared_ptr<TaskRecord> record,
     record->cell_ = address;
     cold_state_of(cell).task = record;
     cell.body = new TaskBody(std::move(behaviour), record);
-    // Once it is in the group, others may start it.
+    // Other threads may start the task as soon as it is in the group.
     if (record->group_->enter(*record)) {
         run_soon(cell);
     }
