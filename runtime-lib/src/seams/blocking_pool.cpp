@@ -51,7 +51,7 @@ private:
 
 void run_on_blocking_pool(std::function<void()> work)
 {
-    // Never destroyed: a thread may wait for standard input while the process ends.
+    // The pool is never destroyed, because a thread may be reading standard input at exit.
     static BlockingPool* const threads = new BlockingPool;
     threads->run(std::move(work));
 }

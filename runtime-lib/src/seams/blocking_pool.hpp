@@ -1,14 +1,14 @@
 #pragma once
-// Side threads: where functions run that block their thread (files, standard input, other
-// programs), so that no worker waits for them. They start when they are needed, are never joined,
-// and end with the process. Any thread may hand work over.
+// The blocking pool runs functions that block their thread, such as file access, so that no worker
+// has to wait. Its threads start on demand, are never joined, and end with the process. Any thread
+// may submit work.
 
 #include <functional>
 
 namespace janus::detail {
 
-// Runs `work` on one of them, soon: at most `max_blocking_threads` functions run at a time, the
-// others queue. `work` must not throw.
+// Runs `work` on the pool. At most `max_blocking_threads` functions run at a time, and the others
+// queue. `work` must not throw.
 void run_on_blocking_pool(std::function<void()> work);
 
 inline constexpr int max_blocking_threads = 32;

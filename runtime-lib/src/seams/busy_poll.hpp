@@ -1,6 +1,7 @@
 #pragma once
-// BusyPoll: a thread looks for some microseconds before it sleeps, since waking it may take longer
-// than what it waits for. Where that is in vain it looks ever more rarely. One thread at a time.
+// BusyPoll spins for some microseconds before a thread sleeps, because waking the thread may take
+// longer than the awaited event. It backs off exponentially when spinning finds nothing. Only one
+// thread at a time may use it.
 
 #include <algorithm>
 #include <chrono>
@@ -12,7 +13,8 @@ namespace janus::detail {
 
 class BusyPoll {
 public:
-    // `poll(goes_on)` looks until that is false, and says whether it has found something.
+    // Calls `poll(goes_on)`, which must spin while `goes_on()` is true and return whether it found
+    // something. Returns that result, or false while backing off.
     template <class Poll> bool with(Poll poll)
     {
         if (to_skip_ != 0) {

@@ -20,7 +20,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr int retry_milliseconds = 10; // while the listener takes nothing
+constexpr int retry_milliseconds = 10; // the polling interval when there is no event to wait for
 
 [[noreturn]] void fail(int error, std::string const& what)
 {
@@ -34,7 +34,7 @@ void close_fd(int& fd) noexcept
     }
 }
 
-// Closed unless released.
+// A pipe whose ends are closed unless they were released.
 struct Fds {
     std::array<int, 2> ends{-1, -1};
 
@@ -74,7 +74,7 @@ int spawn(std::string const& program, std::vector<std::string> const& arguments,
     ::posix_spawn_file_actions_adddup2(&actions, input.ends[0], 0);
     ::posix_spawn_file_actions_adddup2(&actions, output.ends[1], 1);
     ::posix_spawn_file_actions_adddup2(&actions, errors.ends[1], 2);
-    // Its own group: a ^C at the terminal is for us, and we stop it in its turn.
+    // Give the child its own process group, so that Ctrl-C reaches only us and we stop it in order.
     ::posix_spawnattr_setpgroup(&attributes, 0);
     sigset_t plain;
     sigfillset(&plain);
@@ -191,8 +191,7 @@ void ChildProcess::read_some(Pipe& pipe, bool is_error)
     }
 }
 
-// Writing to a process that does not read any more is no error of ours: SIGPIPE is blocked in the
-// process's thread.
+// Writing to a process that has closed its input is harmless, because this thread blocks SIGPIPE.
 void ChildProcess::write_some()
 {
     std::lock_guard const guard(mutex_);
@@ -228,7 +227,7 @@ void ChildProcess::report_end()
     listener_.ended(signalled ? 0 : WEXITSTATUS(status), signalled ? WTERMSIG(status) : 0);
 }
 
-// Where the kernel has no file descriptors for processes.
+// Polls for the exit, on systems that have no process file descriptors.
 bool ChildProcess::is_over() const noexcept
 {
     siginfo_t info{};
@@ -274,7 +273,7 @@ void ChildProcess::run()
         }
         read_some(output_, false);
         read_some(errors_, true);
-        // A grandchild may hold the pipes open; what the process itself wrote has been read.
+        // Do not wait for the end of the pipes, because a grandchild may hold them open.
         if (over && output_.kept.empty() && errors_.kept.empty()) {
             report_end();
             return;

@@ -1,7 +1,7 @@
 #pragma once
-// ChildProcess: a process of the operating system with pipes to its standard streams. A thread of
-// its own reads, writes and waits for the end. Destroying it kills a process that still runs and
-// waits until it is gone.
+// ChildProcess runs an operating-system process with pipes to its standard streams. A dedicated
+// thread reads, writes and waits for the exit. The destructor kills a process that is still running
+// and waits for it.
 
 #include <cstdint>
 #include <functional>
@@ -16,9 +16,10 @@ namespace janus::detail {
 class ChildProcess {
 public:
     struct Listener {
-        // Called on the process's thread. False: not now, ask again.
+        // Called on the dedicated thread. If it returns false, the same data is offered again
+        // later.
         std::function<bool(bool is_error, std::string_view data)> output;
-        // After the last output. `signal` is 0 unless one ended the process.
+        // Called after the last output. `signal` is 0 unless a signal ended the process.
         std::function<void(int status, int signal)> ended;
     };
 
@@ -29,7 +30,7 @@ public:
     ChildProcess(ChildProcess const&) = delete;
     ChildProcess& operator=(ChildProcess const&) = delete;
 
-    // These return at once; any thread.
+    // These functions do not block, and any thread may call them.
     void write(std::string_view data);
     void close_input();
     void signal(int number) noexcept;

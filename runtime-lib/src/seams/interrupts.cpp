@@ -79,7 +79,7 @@ Interrupts::Interrupts(std::function<void()> told_to_end, std::function<void()> 
         }
         ::close(fd);
     });
-    // Once; the next one has its default effect.
+    // Handle these signals once, so that a repeated signal has its default effect.
     constexpr int once = static_cast<int>(SA_RESETHAND);
     listen_to(SIGINT, once);
     listen_to(SIGTERM, once);

@@ -1,6 +1,7 @@
 #pragma once
-// Interrupts: turns SIGINT and SIGTERM into one call, SIGUSR1 into another. The second signal of
-// the former ends the process as if nobody had listened. At most one object exists at a time.
+// Interrupts turns SIGINT and SIGTERM into one callback, and SIGUSR1 into another. A repeated
+// SIGINT or SIGTERM has its default effect and ends the process. At most one object may exist at a
+// time.
 
 #include <functional>
 #include <thread>
@@ -9,7 +10,7 @@ namespace janus::detail {
 
 class Interrupts {
 public:
-    // Both are called on a thread of its own.
+    // Both callbacks run on a dedicated thread.
     Interrupts(std::function<void()> told_to_end, std::function<void()> told_to_show);
     ~Interrupts();
     Interrupts(Interrupts const&) = delete;
@@ -24,8 +25,8 @@ private:
     std::thread thread_;
 };
 
-// From now on, for the whole process: a write beyond the limit on file sizes fails, as one on a
-// full disk does. It would end the process (SIGXFSZ). Programs that this one starts begin as ever.
+// Makes a write beyond the file size limit fail like a write to a full disk, instead of ending the
+// process with SIGXFSZ. It affects the whole process, but not child programs.
 void survive_file_size_limit() noexcept;
 
 } // namespace janus::detail

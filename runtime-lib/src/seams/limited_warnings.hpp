@@ -1,6 +1,6 @@
 #pragma once
-// LimitedWarnings: warnings that a flood of messages can cause, at most a few in each second. How
-// many were left out is said with the next one. Any thread.
+// LimitedWarnings rate-limits the warnings that a flood of messages can cause. The number of
+// suppressed warnings is logged before the next one that is written. Any thread may use it.
 
 #include <atomic>
 #include <cstdint>

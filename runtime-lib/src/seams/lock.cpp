@@ -14,7 +14,8 @@ void Lock::lock_slowly() noexcept
             return;
         }
     }
-    // 2 = held, with sleepers; whoever gets the lock this way keeps the 2, as others may sleep.
+    // The state 2 means "held, possibly with sleepers". A thread that acquires the lock here leaves
+    // it at 2, because other threads may still be asleep.
     while (state_.exchange(2, std::memory_order_acquire) != 0) {
         state_.wait(2, std::memory_order_relaxed);
     }

@@ -1,5 +1,5 @@
 #pragma once
-// What a node finds out about the machine that it runs on. Any thread.
+// Information about the machine on which a node runs. Any thread may call these functions.
 
 #include <string>
 

@@ -16,8 +16,8 @@ public:
     std::int64_t coarse_error() const noexcept override { return 10'000'000; }
 
 private:
-    // How far the boot clock is ahead of the coarse one, and when that was found out. The distance
-    // grows only while the machine sleeps.
+    // How far the boot clock is ahead of the coarse clock, and when that was measured. The offset
+    // grows only while the machine is suspended.
     std::atomic<std::int64_t> ahead_{0};
     std::atomic<std::int64_t> measured_{INT64_MIN / 2};
 };

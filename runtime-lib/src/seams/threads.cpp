@@ -131,7 +131,8 @@ void WatchThread::run()
             events_.sleep_for(epoch, pause);
             continue;
         }
-        // A worker says that it works, then looks whether we sleep; we do it in the other order.
+        // A worker marks itself as running and then reads `asleep_`. Using the opposite order here
+        // ensures that no wake-up is lost.
         asleep_.store(true, std::memory_order_seq_cst);
         if (look_() == 0) {
             events_.sleep(epoch);

@@ -1,6 +1,5 @@
 #pragma once
-// The threads of a real system: the workers, the alarm, and how a thread sleeps until there is
-// something to do.
+// The threads of a real system, and the primitives with which they sleep and wake each other.
 
 #include <atomic>
 #include <condition_variable>
@@ -13,8 +12,8 @@
 
 namespace janus::detail {
 
-// Sleep until the epoch has moved on. A waker first changes what the sleeper looks for, then calls
-// `wake`; a sleeper reads the epoch, looks, then sleeps.
+// An event count. A waker first changes the condition and then calls `wake_one` or `wake_all`. A
+// sleeper reads the epoch, checks the condition, and then sleeps unless the epoch has changed.
 class EventCount {
 public:
     std::uint32_t epoch() const noexcept { return epoch_.load(std::memory_order_seq_cst); }
@@ -27,8 +26,8 @@ private:
     std::atomic<std::uint32_t> epoch_{0};
 };
 
-// While it lives, `wake_one` on this thread is put off: a system call for each of many events costs
-// more than handling them. The thread must not wait for those it wakes meanwhile.
+// Defers this thread's calls of `wake_one` while it exists, because a system call for each of many
+// events costs more than handling them. The thread must not wait for the sleepers meanwhile.
 class WakeBatch {
 public:
     WakeBatch() noexcept;
@@ -46,13 +45,14 @@ private:
     int count_ = 0;
 };
 
-// Lets another thread of this processor go first, if there is one.
+// Yields the CPU to another runnable thread, if there is one.
 void yield_thread() noexcept;
 
 class WorkerThreads {
 public:
     void start(void (*run)(void*), void* argument);
-    // Those for which `lost` is true of their argument are left alone. False if there were any.
+    // Joins the threads, but detaches those for which `lost(argument)` is true. Returns false if it
+    // detached any.
     bool join(bool (*lost)(void* argument));
 
 private:
@@ -63,13 +63,13 @@ private:
     std::vector<Started> threads_;
 };
 
-// Calls a function again and again: after the microseconds it returned, or, if that is nothing,
-// when it is woken.
+// Calls a function repeatedly. The function returns the microseconds until its next call, or 0 to
+// sleep until `wake`.
 class WatchThread {
 public:
     explicit WatchThread(std::function<std::int64_t()> look);
     ~WatchThread();
-    // Costs a load while the thread is awake.
+    // Wakes the thread. This costs only one load if the thread is already awake.
     void wake() noexcept
     {
         if (asleep_.load(std::memory_order_seq_cst)) [[unlikely]] {

@@ -1,7 +1,6 @@
 #pragma once
-// WorkThread: one thread that runs a function again and again while there is something to do, and
-// sleeps otherwise. The function says whether it found work. Destroying it waits until a run after
-// the last `notify` found none.
+// WorkThread calls a function on a dedicated thread as long as the function returns true, and then
+// sleeps until `notify`. The destructor waits until all work is done.
 
 #include <functional>
 #include <thread>
@@ -17,7 +16,7 @@ public:
     WorkThread(WorkThread const&) = delete;
     WorkThread& operator=(WorkThread const&) = delete;
 
-    // There may be something to do. Any thread.
+    // Signals that there may be new work. Any thread may call it.
     void notify() noexcept { wakes_.wake_one(); }
 
 private:
