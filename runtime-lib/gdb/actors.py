@@ -1,5 +1,6 @@
-"""`info actors`: all actors of the program, in a process or a core file. They are found from
-janus::detail::shown_runtimes (message/debugger.cpp). Comes behind printers.py, in one script."""
+"""Implements `info actors`, which lists the actors in a process or a core file. It finds them
+through janus::detail::shown_runtimes (message/debugger.cpp). This file is appended to printers.py
+to form one script."""
 
 import re
 
@@ -7,9 +8,9 @@ import gdb
 
 # The low bits of Cell::inbox.
 JANUS_RECEIVING, JANUS_WAITING, JANUS_TAGS = 1, 2, 15
-JANUS_MAX_MESSAGES = 1000  # messages of a mailbox that are looked at
+JANUS_MAX_MESSAGES = 1000  # the maximum number of messages to inspect in one mailbox
 
-# What an actor waits for, by the class whose `is_ready` is asked.
+# Describes what an actor waits for, keyed by the class of its waiter's `is_ready` function.
 JANUS_WAITS = {
     "Asking": "a reply",
     "Sleeping": "the end of a sleep",
@@ -41,13 +42,13 @@ def janus_vector(vector):
 
 
 def janus_symbol(pointer):
-    """The name of a function, `janus::Asking<long>::is_ready`; empty if symbols were stripped."""
+    """Returns a name such as `janus::Asking<long>::is_ready`, or "" if symbols were stripped."""
     found = re.search("<(.*)>", pointer.format_string(raw=True, symbols=True), re.DOTALL)
     return found[1] if found else ""
 
 
 def janus_split(arguments):
-    """The template arguments in `a::B, janus::List<c, d>`."""
+    """Splits a list of template arguments such as `a::B, janus::List<c, d>`."""
     parts, depth = [""], 0
     for sign in arguments:
         depth += {"<": 1, ">": -1}.get(sign, 0)
@@ -59,7 +60,7 @@ def janus_split(arguments):
 
 
 def janus_case_names(protocol):
-    """Of a message type: its cases, or some address of them if how many is not known."""
+    """Returns a pointer to the case names of a message type, and their count or None."""
     name = f"janus::type_info<{protocol}>::cases"
     text = gdb.lookup_type("janus::detail::ActorKind")["name"].type
     first = gdb.parse_and_eval(f"(char const*)&'{name}'").cast(text.pointer())
@@ -71,7 +72,7 @@ def janus_case_names(protocol):
 
 
 def janus_message(kind, number):
-    """The name of the message that an actor is handling, `ChatMsg.Send`, from its number."""
+    """Returns the name of the message with this number, such as `ChatMsg.Send`."""
     asked = re.search(r"name_of_number<(.*)>\(", janus_symbol(kind["message_name"]), re.DOTALL)
     if number == 0 or asked is None:
         return ""
@@ -108,13 +109,13 @@ class JanusActors:
                 self.depth[int(cell)] = "?"
 
     def look_into_mailbox(self, cell):
-        """How many messages there are, and who waits for an answer to one."""
+        """Counts the cell's messages, and records which cells wait for its replies."""
         self.add_request(cell["request"], cell)
         newest = gdb.Value(int(janus_held(cell["inbox"])) & ~JANUS_TAGS)
         newest = newest.cast(janus_type("Envelope").pointer())
         depth = 0
         for envelope in newest, cell["queue"]:
-            # The in-place one is being handled.
+            # Skip the in-place message, which is already being handled.
             while envelope and int(envelope) != int(cell["in_place"]) and depth < JANUS_MAX_MESSAGES:
                 self.add_request(envelope["slot"], cell)
                 envelope = envelope["next"]
@@ -131,7 +132,7 @@ class JanusActors:
 
     def add_running(self, workers):
         worker = janus_type("Worker")
-        # A whole Worker is more than gdb reads at once.
+        # Read only this field, because a whole Worker exceeds gdb's max-value-size.
         offset = next(field.bitpos // 8 for field in worker.fields() if field.name == "running")
         runnable = janus_type("Runnable")
         inside = next(field.bitpos // 8 for field in janus_type("Cell").fields()
@@ -143,7 +144,7 @@ class JanusActors:
             self.running.add(int(running) - inside)
 
     def row(self, cell):
-        """Pid, name, state, messages in the mailbox, message being handled, waiting for what."""
+        """Returns the Pid, name, state, mailbox length, current message and awaited event."""
         kind = janus_held(cell["kind"])
         inbox = int(janus_held(cell["inbox"]))
         phase = janus_phase(cell)
@@ -178,8 +179,8 @@ def janus_phase(cell):
 
 
 class JanusInfoActors(gdb.Command):
-    """All actors: name, state, messages in the mailbox, current message, waiting for what.
-With an argument only those whose name contains it."""
+    """List all actors with their state, mailbox length, current message and awaited event.
+    With an argument, list only the actors whose name contains it."""
 
     def __init__(self):
         super().__init__("info actors", gdb.COMMAND_STATUS)

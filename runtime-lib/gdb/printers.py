@@ -1,6 +1,6 @@
-"""How gdb shows the values of a Janus program. The library carries this file inside of itself (see
-scheduler/debugger.cpp), so gdb has it wherever the program is. A printer reads memory and calls
-nothing, hence all of this works in core files too."""
+"""Pretty-printers for the values of a Janus program. The library embeds this file (see
+message/debugger.cpp), so gdb finds it wherever the program is. The printers only read memory and
+never call functions, so they also work on core files."""
 
 import itertools
 import re
@@ -9,7 +9,7 @@ import gdb
 
 
 class JanusValue:
-    """What gdb prints of one value: a text or another value, parts of it, or both."""
+    """The output for one value, which is a string or another value, a list of children, or both."""
 
     def __init__(self, shown=None, parts=(), hint=None):
         self.shown, self.parts, self.hint = shown, parts, hint
@@ -25,7 +25,7 @@ class JanusValue:
 
 
 def janus_readable(values):
-    """Up to what cannot be read, as in a variable that has no value yet."""
+    """Yields values until one cannot be read, as happens in an uninitialised variable."""
     try:
         yield from values
     except (gdb.error, RuntimeError):
@@ -33,7 +33,7 @@ def janus_readable(values):
 
 
 def janus_parts(values, hint="array", empty="[]"):
-    """The elements of a collection; gdb itself stops where `print elements` says."""
+    """Shows the elements of a collection. gdb itself applies the limit of `print elements`."""
     values = iter(values)
     first = next(values, None)
     if first is None:
@@ -43,15 +43,15 @@ def janus_parts(values, hint="array", empty="[]"):
 
 
 def janus_not_made():
-    """A local variable before its line, most of the time."""
+    """Shows an unreadable value, which is usually a local variable before its declaration."""
     return JanusValue("<not initialised>")
 
 
-# -- what the standard library holds for us
+# -- containers that Janus values are built on
 
 
 def janus_optional(optional):
-    """The content of an Option; None without."""
+    """Returns the content of an Option, or None if it is empty."""
     return optional["value_"] if optional["is_some_"] else None
 
 
@@ -76,7 +76,7 @@ def janus_tuple(values):
 
 
 def janus_deque(content):
-    """The elements of a std::deque, which lie in blocks of about 512 bytes."""
+    """Yields the elements of a std::deque, which are stored in blocks of about 512 bytes."""
     at, end = content["_M_impl"]["_M_start"], content["_M_impl"]["_M_finish"]
     element, last, node, stop = at["_M_cur"], at["_M_last"], at["_M_node"], end["_M_cur"]
     size = last - at["_M_first"]
@@ -90,7 +90,7 @@ def janus_deque(content):
 
 
 def janus_tree(tree):
-    """The elements of a std::multiset in order. Each one lies behind the links of its node."""
+    """Yields the elements of a std::multiset in order. Each follows the links of its node."""
     element = tree.type.strip_typedefs().template_argument(0)
     header = tree["_M_t"]["_M_impl"]["_M_header"]
     offset = max(header.type.sizeof, element.alignof)
@@ -134,7 +134,7 @@ def janus_string(value):
 
 
 def janus_elements(value):
-    """Of a List: where they begin, and how many."""
+    """Returns the data pointer, size and capacity of a List."""
     array = value["elements_"]
     return array["data_"], int(array["size_"]), int(array["capacity_"])
 
@@ -159,7 +159,7 @@ def janus_bytes(value):
 
 
 def janus_entries(value):
-    """Of a HashMap or Set, in the order in which they came; a removed one leaves a hole."""
+    """Yields the entries of a HashMap or Set in insertion order, skipping removed entries."""
     table = janus_shared(value["table_"])
     if table is None:
         return
@@ -232,13 +232,13 @@ def janus_shown_name(stored):
 
 
 def janus_held(atomic):
-    """What is in a std::atomic."""
+    """Returns the value in a std::atomic."""
     content = atomic.type.strip_typedefs().template_argument(0)
     return atomic.address.cast(content.pointer()).dereference()
 
 
 def janus_actor(cell):
-    """Its name and its Pid, `Room` and `<3>`."""
+    """Returns the name and Pid of the cell's actor, such as `Room` and `<3>`."""
     kind = janus_held(cell["kind"])
     name = janus_shown_name(janus_text(kind["name"])) if kind else ""
     return name or "task", f"<{int(janus_held(cell['number']))}>"
@@ -278,7 +278,7 @@ def janus_channel(value):
 
 
 def janus_is_machinery(kind):
-    """What generated code keeps while a function waits; `info locals` shows it in between."""
+    """Returns whether the type is coroutine bookkeeping, which would clutter `info locals`."""
     if re.match("janus::(detail::TaskPromise|ScopeExit|detail::Waiter$)", kind.name or ""):
         return True
     fields = kind.fields()
@@ -286,11 +286,11 @@ def janus_is_machinery(kind):
 
 
 def janus_sum(value):
-    """A message or another type with cases: the case, and what it carries."""
+    """Shows the current case of a message or another sum type, with its fields."""
     _, content = janus_variant(value["value"])
     name = content.type.strip_typedefs().name
     if not name.startswith(value.type.strip_typedefs().name + "::"):
-        return JanusValue(content)  # one of several types, which says itself what it is
+        return JanusValue(content)  # a OneOf, whose content shows its own type
     fields = content.type.strip_typedefs().fields()
     return JanusValue(name.split("::")[-1], [(field.name, content[field]) for field in fields])
 
@@ -322,7 +322,7 @@ janus_printers = {
 
 
 def janus_printer(value):
-    """For gdb: what shows this value; None if it is none of ours, or not as we know it."""
+    """Returns gdb's printer for the value, or None if its type or layout is not recognised."""
     kind = value.type.strip_typedefs()
     if kind.code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF):
         kind = kind.target().strip_typedefs()
@@ -345,7 +345,7 @@ def janus_printer(value):
     except (gdb.MemoryError, RuntimeError):
         return janus_not_made()
     except gdb.error:
-        return None  # as C++ then
+        return None  # fall back to gdb's default output
 
 
 janus_printer.name = "janus"

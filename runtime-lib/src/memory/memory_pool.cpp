@@ -26,18 +26,19 @@ void free_small(void* block, std::size_t) noexcept
 
 namespace {
 
-// Free blocks are kept as pointers to them, in magazines (Bonwick and Adams, "Magazines and
-// Vmem", 2001): a block that another core has used last is not read before it is given out, and
-// those that come next are fetched in time. Threads exchange whole magazines, so that one that only
-// allocates and one that only frees meet once in `magazine_size` blocks.
+// Free blocks are kept in magazines, which are arrays of pointers (Bonwick and Adams, "Magazines
+// and Vmem", 2001). Unlike a linked list, an array avoids reading a block that another core used
+// last, and allows the next blocks to be prefetched. Threads exchange whole magazines, so a
+// producer and a consumer synchronise only once per `magazine_size` blocks.
 constexpr std::size_t magazine_size = 128;
 constexpr std::size_t ahead = 8;
 
 struct Magazine {
     Magazine* next = nullptr; // in the depot
-    std::size_t count = 0;    // unless it is a thread's active one
+    std::size_t count = 0;    // stale while this is a thread's active magazine
 
-    std::array<void*, ahead + magazine_size> slots{}; // the first ones stay null
+    // The first `ahead` slots stay null, so that prefetching stays in bounds
+    std::array<void*, ahead + magazine_size> slots{};
 
     void** bottom() noexcept { return slots.data() + ahead; }
     void** limit() noexcept { return slots.data() + slots.size(); }
@@ -45,7 +46,7 @@ struct Magazine {
 
 class Depot {
 public:
-    // With at least one block.
+    // Returns a magazine with at least one block.
     Magazine* take_filled(std::size_t index)
     {
         LockGuard guard(lock_);
@@ -93,7 +94,7 @@ private:
     MemoryRegion memory_;
 };
 
-// Never destroyed: blocks outlive every thread.
+// The depot is never destroyed, because blocks may outlive every thread.
 Depot& depot()
 {
     static Depot* const instance = new Depot;
@@ -102,7 +103,7 @@ Depot& depot()
 
 // One thread's blocks of one size.
 struct Stock {
-    void** top; // of the active magazine, as are the next two
+    void** top; // `top`, `bottom` and `limit` point into the active magazine
     void** bottom;
     void** limit;
     Magazine* active;
@@ -125,7 +126,7 @@ struct Stock {
 
 thread_local constinit std::array<Stock, block_class_count> thread_stocks{};
 
-// Gives a dying thread's blocks to the others.
+// Returns the blocks of an exiting thread to the depot.
 struct ReturnAtExit {
     ~ReturnAtExit()
     {
@@ -145,8 +146,9 @@ struct ReturnAtExit {
 
 thread_local ReturnAtExit return_at_exit;
 
-// Both put the active magazine away as the spare one, and the spare one into use or into the depot.
-// They end with the fast path's work, so that the fast path needs no stack frame.
+// Both slow paths make the active magazine the spare, and use the old spare or exchange it at the
+// depot. They also finish the operation, so that the fast path can tail-call them and needs no
+// stack frame.
 [[gnu::noinline]] void* refill_and_take(std::size_t index)
 {
     return_at_exit.touch();

@@ -1,7 +1,7 @@
 #pragma once
-// MemoryRegion: memory for blocks that are kept for reuse and never given back to the system. It is
-// fetched in pieces; above 1 MiB in pages of 2 MiB where the system has them, since a page fault
-// costs as much as a hundred messages. Not thread-safe: its owner has a lock.
+// MemoryRegion is a bump allocator for blocks that are reused and never returned to the system.
+// Beyond its first MiB it uses 2 MiB pages where available, because a page fault costs as much as a
+// hundred messages. It is not thread-safe, so its owner must lock it.
 
 #include <cstddef>
 #include <vector>
@@ -10,7 +10,7 @@ namespace janus::detail {
 
 class MemoryRegion {
 public:
-    // Aligned to 64 bytes, which `size` is a multiple of. Throws std::bad_alloc.
+    // Returns a block aligned to 64 bytes. `size` must be a multiple of 64. Throws std::bad_alloc.
     void* cut(std::size_t size);
 
 private:
@@ -19,7 +19,7 @@ private:
     char* unused_ = nullptr;
     char* end_ = nullptr;
     std::size_t fetched_ = 0;
-    std::vector<void*> pieces_; // so that a search for leaks finds them
+    std::vector<void*> pieces_; // keeps the memory reachable for leak checkers
 };
 
 } // namespace janus::detail

@@ -24,8 +24,9 @@ void reserve_prefaulted(std::string& bytes, std::size_t size)
 
 PrefaultedHeap::PrefaultedHeap(std::size_t size)
 {
-    constexpr std::size_t block = std::size_t{120} << 10;        // a larger one is mapped by itself
-    constexpr std::size_t max_prefaulted = 128 * min_prefaulted; // they may be of no use
+    constexpr std::size_t block = std::size_t{120} << 10; // malloc would mmap a larger block
+    constexpr std::size_t max_prefaulted =
+        128 * min_prefaulted; // capped because the memory may go unused
     if (size <= min_prefaulted) {
         return;
     }

@@ -1,6 +1,6 @@
 #pragma once
-// Gets much memory from the system in a few calls, in place of a page fault for each 4 KiB. Nothing
-// is done for less than a megabyte. Any thread.
+// Faults large amounts of memory in with a few system calls, instead of one page fault per 4 KiB.
+// Sizes up to 1 MiB are left alone. Any thread may use these functions.
 
 #include <cstddef>
 #include <memory>
@@ -10,14 +10,14 @@ namespace janus::detail {
 
 void reserve_prefaulted(std::string& bytes, std::size_t size);
 
-// While it lives, the heap of this thread has so many bytes ready for small blocks. Else glibc
-// would grow it page by page, each time with a system call.
+// Keeps `size` bytes of this thread's heap ready for small allocations while it exists. Otherwise
+// glibc would grow the heap page by page, with a system call each time.
 class PrefaultedHeap {
 public:
     explicit PrefaultedHeap(std::size_t size);
 
 private:
-    std::unique_ptr<char[]> fence_; // what is free below it is not given back
+    std::unique_ptr<char[]> fence_; // keeps malloc from trimming the free memory below it
 };
 
 } // namespace janus::detail

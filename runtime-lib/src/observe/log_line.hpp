@@ -1,5 +1,5 @@
 #pragma once
-// A line of the log under `--log-format json`. Any thread.
+// Formats log lines for `--log-format json`. Any thread may call these functions.
 
 #include <string>
 
@@ -8,7 +8,7 @@
 namespace janus::detail {
 
 std::string json_quoted(std::string_view text);
-// With its newline. `fields` are further members, each behind a comma.
+// Returns a line with its newline. `fields` holds further JSON members, each preceded by a comma.
 std::string json_log_line(LogLevel level, std::string_view message, std::string_view fields = {});
 
 } // namespace janus::detail

@@ -11,7 +11,7 @@ namespace janus {
 
 namespace {
 
-// Standard output through stdio, one lock per call so that calls never mix.
+// Writes through stdio, and locks each call so that concurrent calls do not interleave.
 class ProcessOutput final : public Output {
 public:
     void standard(std::string_view text) override
@@ -22,7 +22,7 @@ public:
             (void)std::fflush(stdout);
         }
     }
-    // Standard output first: a reader of both sees them in the order they were written.
+    // Flushes standard output first, so that a reader of both streams sees them in order.
     void error(std::string_view text) override
     {
         detail::LockGuard const guard(lock_);

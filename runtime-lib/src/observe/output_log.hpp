@@ -1,6 +1,6 @@
 #pragma once
-// OutputLog: what the runtime has to say, on a node's error output. Programs write their own lines
-// with janus::log, which ends in the same place. Any thread.
+// OutputLog writes the runtime's log lines to a node's error output, where the lines of janus::log
+// also go. Any thread may use it.
 
 #include <string>
 

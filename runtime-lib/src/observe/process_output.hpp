@@ -1,12 +1,11 @@
 #pragma once
-// Standard output and error of the process, which all its systems share unless they were given
-// others.
+// The standard output and error of the process, which every system uses by default.
 
 #include <janus/values/print.hpp>
 
 namespace janus::detail {
 
-// Never destroyed: actors may print while the program's statics go.
+// The object is never destroyed, because actors may print during static destruction.
 Output& process_output();
 
 } // namespace janus::detail

@@ -3,8 +3,8 @@
 // looks for them only in ELF files.
 
 #if defined(__ELF__)
-// See "The .debug_gdb_scripts section" in gdb's manual: 4 says that Python follows, behind a line
-// with its name.
+// See "The .debug_gdb_scripts section" in gdb's manual. The byte 4 introduces inline Python, whose
+// first line is the script's name.
 asm(".pushsection \".debug_gdb_scripts\", \"MS\", %progbits, 1\n"
     ".byte 4\n"
     ".ascii \"gdb.inlined-janus\\n\"\n"

@@ -3,12 +3,12 @@
 
 namespace janus::detail {
 
-// Also takes the line from other cores; a read would share it first, and the write would have to
-// ask for it again. Any address is allowed.
+// Fetches the cache line in exclusive state. A read prefetch would fetch it shared, and the write
+// would need a second request. Any address is allowed.
 inline void prefetch_for_write(void const* address) noexcept
 {
 #if defined(__x86_64__)
-    // Without -mprfchw compilers fetch for reading, though a processor that lacks this skips it.
+    // Without -mprfchw, compilers emit a read prefetch, although CPUs without prefetchw ignore it.
     asm volatile("prefetchw (%0)" : : "r"(address));
 #else
     __builtin_prefetch(address, 1);

@@ -1,4 +1,4 @@
-// What Linux tells about the machine, and the notifications of systemd.
+// Information about the machine on Linux, and notifications to systemd.
 
 #include "platform/platform.hpp"
 
