@@ -21,7 +21,7 @@ JANUS_WAITS = {
     "Closing": "its tasks",
     "BlockingWait": "a blocking call, such as a file's",
     "ProcessEnd": "a process",
-    "SupervisorOrder": "a supervisor",
+    "SupervisorCommand": "a supervisor",
     "Loading": "its stored state",
     "Saving": "the store",
     "Idling": "cluster.idle()",

@@ -39,8 +39,8 @@ int diff(std::string const& older, std::string const& newer, bool as_json)
 
 struct Action {
     std::string_view usage;
-    std::size_t fewest_words;
-    std::size_t most_words;
+    std::size_t min_words;
+    std::size_t max_words;
     int (*run)(Command const&);
     char const* command = "state";
 };
@@ -78,7 +78,7 @@ int run(std::span<std::string const> words)
         if (words.size() < 2 || words[1] != action.usage.substr(0, action.usage.find(' '))) {
             continue;
         }
-        if (words.size() - 2 < action.fewest_words || words.size() - 2 > action.most_words) {
+        if (words.size() - 2 < action.min_words || words.size() - 2 > action.max_words) {
             throw Problem(std::string("usage: janusc ") + action.command + ' ' +
                           std::string(action.usage));
         }

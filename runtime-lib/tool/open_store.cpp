@@ -30,11 +30,11 @@ template <class Result, class Call> std::vector<Result> all_at_once(std::size_t 
 
 template <class Result> Result& succeeded(Result& result)
 {
-    return result.status == StoreStatus::done ? result : throw Problem(result.fault.text);
+    return result.status == StoreStatus::done ? result : throw Problem(result.failure.text);
 }
 
 // Folds its changes in; false if it is damaged.
-bool make_whole(StoreKey const& key, StoreRow& row)
+bool fold_and_verify(StoreKey const& key, StoreRow& row)
 {
     return key.type == detail::schema_type ? row.checksum == detail::checksum_of(row.bytes)
                                            : detail::StoredState().load(row);
@@ -73,7 +73,7 @@ detail::TableResult OpenStore::exchange(detail::TableRequest request)
     }
     auto const found = all_at_once<detail::TableResult>(
         1, [&](auto, auto done) { members_->exchange(request, done); });
-    return found[0].fault.empty() ? found[0] : throw Problem(found[0].fault);
+    return found[0].failure.empty() ? found[0] : throw Problem(found[0].failure);
 }
 
 Schema OpenStore::schema_of(std::string const& type)
@@ -88,8 +88,8 @@ bool OpenStore::is_erased_later(StoreKey const& key, StoreRow const& older)
         if (!later.was_called(key.type)) {
             return false;
         }
-        StoreKey const heir{later.name(), key.key};
-        StoreRow const row = read(Keys(&heir, 1))[0].row;
+        StoreKey const renamed{later.name(), key.key};
+        StoreRow const row = read(Keys(&renamed, 1))[0].row;
         return row.etag != 0 && !row.has_state && row.stored_at >= older.stored_at;
     });
 }
@@ -115,8 +115,8 @@ std::vector<LoadResult> OpenStore::read(Keys keys)
     auto all = all_at_once<LoadResult>(
         keys.size(), [&](std::size_t i, auto done) { store_->read(keys[i], done); });
     for (std::size_t i = 0; i < keys.size(); ++i) {
-        if (!all[i].fault.of_row && succeeded(all[i]).row.etag != 0 &&
-            !make_whole(keys[i], all[i].row)) {
+        if (!all[i].failure.is_row_specific && succeeded(all[i]).row.etag != 0 &&
+            !fold_and_verify(keys[i], all[i].row)) {
             all[i] = {StoreStatus::unavailable,
                       {},
                       0,

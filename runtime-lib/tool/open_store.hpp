@@ -21,7 +21,7 @@ public:
 
     // The keys of all rows with state, or of those of one type.
     void for_each_page(std::string const& type, std::function<void(Keys)> const& visit);
-    // Each as one snapshot. A row that is damaged has failed, with a fault `of_row`.
+    // Each as one snapshot. A row that is damaged has failed, with a fault `is_row_specific`.
     std::vector<LoadResult> read(Keys keys);
     StoreRow read(StoreKey const& key);
     // Makes this process their owner, until it ends. Refused if a program is.

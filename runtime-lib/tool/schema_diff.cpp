@@ -175,15 +175,15 @@ std::vector<Difference> differences(json::array const& older, json::array const&
     std::vector<Difference> all;
     for (json::value const& old : older) {
         std::string const name = string_of(old.at("name"));
-        auto const heir = std::ranges::find_if(newer, [&](json::value const& one) {
+        auto const renamed = std::ranges::find_if(newer, [&](json::value const& one) {
             return one.at("name") == old.at("name") || Schema{one}.was_called(name);
         });
-        if (heir == newer.end()) {
+        if (renamed == newer.end()) {
             all.push_back({true, name,
                            "is no longer stored; if it or its file was renamed, write @was(\"" +
                                name + "\")"});
         } else {
-            compare_grains(Schema{old}, Schema{*heir}, all);
+            compare_grains(Schema{old}, Schema{*renamed}, all);
         }
     }
     return all;

@@ -30,8 +30,8 @@ std::size_t for_each_row(Command const& command, std::ostream& report,
                 report << (command.as_json
                                ? text_of({{"type", key->type},
                                           {"key", parts},
-                                          {"problem", found.fault.text}})
-                               : key->type + ' ' + text_of(parts) + ": " + found.fault.text)
+                                          {"problem", found.failure.text}})
+                               : key->type + ' ' + text_of(parts) + ": " + found.failure.text)
                        << '\n';
             } else if (found.row.has_state) { // else it was erased meanwhile
                 visit(*key, found.row);

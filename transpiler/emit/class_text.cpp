@@ -154,7 +154,7 @@ std::string actor_traits_text(cpp::Actor const& actor)
             facts += "static constexpr janus::Unknown evolve = janus::Unknown::refuse;\n";
         if (!actor.former_names.empty())
             facts += list_text("static constexpr std::array<std::string_view, " +
-                                   std::to_string(actor.former_names.size()) + "> older_names{",
+                                   std::to_string(actor.former_names.size()) + "> former_names{",
                                stored_names(actor, actor.former_names), "};", 4);
         if (!actor.durable)
             facts += "static constexpr bool durable = false;\n";

@@ -23,8 +23,8 @@ namespace janus {
 
 namespace detail {
 
-void wake_grain_up(Address grain);
-void put_grain_to_sleep(Address grain);
+void activate_grain(Address grain);
+void deactivate_grain(Address grain);
 // Encoded keys, see `grain_keys`. `after` is one, or empty; `fits` says which the program can read.
 Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string after,
                                       std::int64_t limit, bool (*fits)(std::string_view key));
@@ -71,7 +71,7 @@ String key_in_namespace(String const& space, String const& name);
 template <class T, class... Parts> auto activate(Parts&&... parts)
 {
     auto ref = grain<T>(std::forward<Parts>(parts)...);
-    detail::wake_grain_up(ref.address());
+    detail::activate_grain(ref.address());
     return ref;
 }
 
@@ -99,7 +99,7 @@ public:
 // `a.deactivate()`: it handles what it has, is stored, and sleeps until the next message.
 template <class M> void deactivate(ActorRef<M> const& grain)
 {
-    detail::put_grain_to_sleep(grain.address());
+    detail::deactivate_grain(grain.address());
 }
 
 // -- `with Storage`, for the running grain

@@ -50,16 +50,16 @@ enum class StoreStatus : std::uint8_t {
 };
 
 // Why the store itself failed a request.
-struct StoreFault {
-    std::string text;    // the cause and the remedy, for the log; empty if it did not
-    bool of_row = false; // requests for other rows may well succeed
+struct StoreFailure {
+    std::string text;             // the cause and the remedy, for the log; empty if it did not
+    bool is_row_specific = false; // requests for other rows may well succeed
 };
 
 struct LoadResult {
     StoreStatus status = StoreStatus::unavailable;
     StoreRow row;
     std::int64_t owner_process = 0; // with `elsewhere`
-    StoreFault fault = {};
+    StoreFailure failure = {};
 };
 
 struct StoreWrite {
@@ -83,7 +83,7 @@ struct StoreWrite {
 struct CommitResult {
     StoreStatus status = StoreStatus::unavailable;
     std::uint64_t etag = 0; // of the row, if ok
-    StoreFault fault = {};
+    StoreFailure failure = {};
 };
 
 // The row as `read` has shown it.
@@ -91,14 +91,14 @@ struct StoreClaim {
     StoreKey key;
     std::uint64_t from = 0; // its owner
     std::uint64_t epoch = 0;
-    std::uint64_t to = 0;       // the next one, if that is not this process
-    bool spares_living = false; // `elsewhere` if the store knows that `from` still runs
+    std::uint64_t to = 0;            // the next one, if that is not this process
+    bool only_if_owner_dead = false; // `elsewhere` if the store knows that `from` still runs
 };
 
 struct ListResult {
     StoreStatus status = StoreStatus::unavailable;
     std::vector<StoreKey> keys = {};
-    StoreFault fault = {};
+    StoreFailure failure = {};
     std::int64_t last_due = 0; // of `due`: the reminder of the last key
 };
 
@@ -110,8 +110,9 @@ struct StoreUser {
 
 struct StoredType {
     std::string name;
-    std::vector<std::string> keys;  // a few of those that have state
-    bool is_of_other_users = false; // they use the store in turns with this one, and know the type
+    std::vector<std::string> keys; // a few of those that have state
+    bool is_known_to_other_programs =
+        false; // they use the store in turns with this one, and know the type
 };
 
 struct StoreTraits {

@@ -35,10 +35,10 @@ class SupervisionTable; // what is known of the children, for all threads
 
 Address start_root(Runtime& runtime, std::unique_ptr<Supervisor> supervisor, std::string_view name,
                    std::shared_ptr<SupervisionTable>& table, ReplySlotOf<void>* started);
-void order_stop(Address supervisor, ReplySlotOf<void>* stopped);
-void order_stop_child(Address supervisor, String id, ReplySlotOf<void>* stopped);
-void order_start_child(Address supervisor, String id, std::shared_ptr<Factory const> factory,
-                       ReplySlotOf<Address>* started);
+void post_stop_command(Address supervisor, ReplySlotOf<void>* stopped);
+void post_stop_child_command(Address supervisor, String id, ReplySlotOf<void>* stopped);
+void post_start_child_command(Address supervisor, String id, std::shared_ptr<Factory const> factory,
+                              ReplySlotOf<Address>* started);
 Address find_child(SupervisionTable const& table, String const& id);
 [[noreturn]] void panic_no_child(String const& id);
 // Panics if the supervisor has no such pool; a null address if it could not start the child.
@@ -47,18 +47,18 @@ Address started_child(ReplySlotOf<Address> const& slot, String const& id);
 } // namespace detail
 
 // Waits, without a deadline, until the supervisor has done what it was told.
-template <class T> class [[nodiscard]] SupervisorOrder : protected detail::Waiter {
+template <class T> class [[nodiscard]] SupervisorCommand : protected detail::Waiter {
 public:
-    SupervisorOrder()
-        : Waiter{.ready = &SupervisorOrder::is_ready, .joins = true},
+    SupervisorCommand()
+        : Waiter{.ready = &SupervisorCommand::is_ready, .joins = true},
           slot_(new detail::ReplySlotOf<T>)
     {
         detail::wait_with(*slot_, *detail::current().cell);
         detail::add_sender(*slot_);
     }
-    SupervisorOrder(SupervisorOrder const&) = delete;
-    SupervisorOrder& operator=(SupervisorOrder const&) = delete;
-    ~SupervisorOrder() { detail::drop_owner(*slot_); }
+    SupervisorCommand(SupervisorCommand const&) = delete;
+    SupervisorCommand& operator=(SupervisorCommand const&) = delete;
+    ~SupervisorCommand() { detail::drop_owner(*slot_); }
 
     detail::ReplySlotOf<T>* slot() { return slot_; }
     bool await_ready() const noexcept { return slot_->has_reply(); }
@@ -73,27 +73,27 @@ protected:
 private:
     static bool is_ready(Waiter const& waiter) noexcept
     {
-        return static_cast<SupervisorOrder const&>(waiter).slot_->has_reply();
+        return static_cast<SupervisorCommand const&>(waiter).slot_->has_reply();
     }
 };
 
-class [[nodiscard]] Stopping : public SupervisorOrder<void> {
+class [[nodiscard]] Stopping : public SupervisorCommand<void> {
 public:
-    explicit Stopping(detail::Address supervisor) { detail::order_stop(supervisor, slot_); }
+    explicit Stopping(detail::Address supervisor) { detail::post_stop_command(supervisor, slot_); }
     Stopping(detail::Address supervisor, String id)
     {
-        detail::order_stop_child(supervisor, std::move(id), slot_);
+        detail::post_stop_child_command(supervisor, std::move(id), slot_);
     }
     void await_resume() const noexcept {}
 };
 
-template <class M> class [[nodiscard]] StartingChild : public SupervisorOrder<detail::Address> {
+template <class M> class [[nodiscard]] StartingChild : public SupervisorCommand<detail::Address> {
 public:
     StartingChild(detail::Address supervisor, String id,
                   std::shared_ptr<detail::Factory const> factory)
         : id_(id)
     {
-        detail::order_start_child(supervisor, std::move(id), std::move(factory), slot_);
+        detail::post_start_child_command(supervisor, std::move(id), std::move(factory), slot_);
     }
     ActorRef<M> await_resume() const { return ActorRef<M>(detail::started_child(*slot_, id_)); }
 
@@ -101,13 +101,14 @@ private:
     String id_;
 };
 
-class [[nodiscard]] StartingInner : public SupervisorOrder<detail::Address> {
+class [[nodiscard]] StartingNestedSupervisor : public SupervisorCommand<detail::Address> {
 public:
-    StartingInner(detail::Address supervisor, std::shared_ptr<detail::SupervisionTable> table,
-                  String id, std::shared_ptr<detail::Factory const> factory)
+    StartingNestedSupervisor(detail::Address supervisor,
+                             std::shared_ptr<detail::SupervisionTable> table, String id,
+                             std::shared_ptr<detail::Factory const> factory)
         : table_(std::move(table)), id_(id)
     {
-        detail::order_start_child(supervisor, std::move(id), std::move(factory), slot_);
+        detail::post_start_child_command(supervisor, std::move(id), std::move(factory), slot_);
     }
     SupervisorRef await_resume() const;
 
@@ -174,7 +175,7 @@ private:
     template <class T> auto started(String id, std::shared_ptr<detail::Factory const> factory) const
     {
         if constexpr (std::is_base_of_v<Supervisor, T>) {
-            return StartingInner(address_, table_, std::move(id), std::move(factory));
+            return StartingNestedSupervisor(address_, table_, std::move(id), std::move(factory));
         } else {
             return StartingChild<typename actor_traits<T>::message>(address_, std::move(id),
                                                                     std::move(factory));
@@ -187,7 +188,7 @@ private:
     std::shared_ptr<detail::SupervisionTable> table_;
 };
 
-class [[nodiscard]] StartingSupervisor : public SupervisorOrder<void> {
+class [[nodiscard]] StartingSupervisor : public SupervisorCommand<void> {
 public:
     StartingSupervisor(detail::Runtime& runtime, std::unique_ptr<Supervisor> supervisor,
                        std::string_view name)

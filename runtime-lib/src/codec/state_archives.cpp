@@ -116,7 +116,7 @@ bool StateReader::descend()
 }
 
 // Takes the next field of the record, whatever it is.
-bool StateReader::next(Passed& found)
+bool StateReader::next(RawField& found)
 {
     detail::ByteCursor& cursor = frame_.cursor;
     if (cursor.at_end() || failed_) {
@@ -139,7 +139,7 @@ bool StateReader::next(Passed& found)
     return true;
 }
 
-bool StateReader::find(std::uint32_t tag, Passed& found)
+bool StateReader::find(std::uint32_t tag, RawField& found)
 {
     for (auto passed = frame_.passed.begin(); passed != frame_.passed.end(); ++passed) {
         if (passed->tag == tag) {
@@ -159,7 +159,7 @@ bool StateReader::find(std::uint32_t tag, Passed& found)
 
 void StateReader::close()
 {
-    Passed found{};
+    RawField found{};
     while (next(found)) {
         frame_.passed.push_back(found);
     }
@@ -170,7 +170,7 @@ void StateReader::close()
     if (!frame_.passed.empty() && !frame_.absent.empty() && rename_.is_none()) {
         rename_ = Rename{place(), frame_.absent};
     }
-    for (Passed const& passed : frame_.passed) {
+    for (RawField const& passed : frame_.passed) {
         saw_unknown_ = true;
         if (policy_ == Unknown::refuse) {
             fail("has a field that the program does not know");

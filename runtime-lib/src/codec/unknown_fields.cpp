@@ -22,7 +22,8 @@ std::uint64_t hash_of(std::string_view bytes)
 // Which element of the new order is which one of the old order.
 class Pairing {
 public:
-    Pairing(std::vector<ElementMark> const& before, std::vector<ElementMark> const& now)
+    Pairing(std::vector<ElementFingerprint> const& before,
+            std::vector<ElementFingerprint> const& now)
         : before_(before), now_(now), source_(now.size(), nowhere), is_taken_(before.size())
     {}
 
@@ -30,8 +31,8 @@ public:
     {
         pair_ends();
         // Equal ones cannot be told apart, so they keep their order.
-        pair_equal(&ElementMark::whole, false);
-        pair_equal(&ElementMark::first, true);
+        pair_equal(&ElementFingerprint::whole, false);
+        pair_equal(&ElementFingerprint::first, true);
         pair_between_neighbours();
         return std::move(source_);
     }
@@ -61,7 +62,7 @@ private:
     }
 
     // `exactly`: only those of which there are as many as before.
-    void pair_equal(std::uint64_t ElementMark::*part, bool exactly)
+    void pair_equal(std::uint64_t ElementFingerprint::*part, bool exactly)
     {
         std::unordered_map<std::uint64_t, std::vector<std::size_t>> free;
         std::unordered_map<std::uint64_t, std::size_t> wanted;
@@ -112,17 +113,17 @@ private:
         }
     }
 
-    std::vector<ElementMark> const& before_;
-    std::vector<ElementMark> const& now_;
+    std::vector<ElementFingerprint> const& before_;
+    std::vector<ElementFingerprint> const& now_;
     std::vector<std::size_t> source_;
     std::vector<bool> is_taken_;
 };
 
 } // namespace
 
-ElementMark mark_of(std::string_view encoded, bool is_struct)
+ElementFingerprint fingerprint_of(std::string_view encoded, bool is_struct)
 {
-    ElementMark mark{hash_of(encoded), 0};
+    ElementFingerprint mark{hash_of(encoded), 0};
     mark.first = mark.whole;
     if (is_struct) {
         detail::ByteCursor fields(detail::ByteCursor(encoded).counted());
@@ -136,20 +137,20 @@ ElementMark mark_of(std::string_view encoded, bool is_struct)
     return mark;
 }
 
-void UnknownFields::follow(std::vector<ElementMark> now)
+void UnknownFields::realign(std::vector<ElementFingerprint> now)
 {
-    if (now == marks) {
+    if (now == fingerprints) {
         return;
     }
     std::vector<UnknownFields> moved(now.size());
-    std::vector<std::size_t> const sources = Pairing(marks, now).find();
+    std::vector<std::size_t> const sources = Pairing(fingerprints, now).find();
     for (std::size_t place = 0; place < now.size(); ++place) {
         if (sources[place] != nowhere) {
             moved[place] = std::move(elements[sources[place]]);
         }
     }
     elements = std::move(moved);
-    marks = std::move(now);
+    fingerprints = std::move(now);
 }
 
 } // namespace janus

@@ -63,10 +63,10 @@ void CommitQueue::add(EffectBuffer& effects)
 
 bool CommitQueue::is_full()
 {
-    constexpr std::uint32_t most_turns = 256;
-    constexpr std::size_t most_bytes = std::size_t{1} << 20;
+    constexpr std::uint32_t max_turns = 256;
+    constexpr std::size_t max_bytes = std::size_t{1} << 20;
     LockGuard const guard(lock_);
-    return turns_ >= most_turns || (next_ != nullptr && next_->write.bytes.size() >= most_bytes);
+    return turns_ >= max_turns || (next_ != nullptr && next_->write.bytes.size() >= max_bytes);
 }
 
 void CommitQueue::send(StoreWrite write)
@@ -94,35 +94,35 @@ void CommitQueue::complete(CommitResult result)
 
 void CommitQueue::committed(CommitResult result)
 {
-    fault_ = std::move(result.fault);
+    failure_ = std::move(result.failure);
     if (sent_ != 0) {
         cell_.runtime->metrics.commit_duration.observe(
             nanoseconds(cell_.runtime->elapsed_nanoseconds() - sent_));
     }
     if (result.status == StoreStatus::done) {
-        go_on();
+        on_stored();
     } else if (result.status == StoreStatus::unknown) {
-        store_.read(key_, [self = shared_from_this()](LoadResult row) { self->looked_up(row); });
+        store_.read(key_, [self = shared_from_this()](LoadResult row) { self->on_row_read(row); });
     } else {
         fail();
     }
 }
 
 // The row tells whether it was written, unless its next owner has written it again.
-void CommitQueue::looked_up(LoadResult const& result)
+void CommitQueue::on_row_read(LoadResult const& result)
 {
     bool const is_known = result.status == StoreStatus::done;
     if (is_known && result.row.write_id == write_id_) {
-        return go_on();
+        return on_stored();
     }
     maybe_stored_ = !is_known || result.row.etag > etag_ + 1;
     fail();
 }
 
 // It stays open until the last effect is out, so that those of a later turn cannot overtake.
-void CommitQueue::go_on()
+void CommitQueue::on_stored()
 {
-    trouble_.end();
+    outage_log_.end();
     ++etag_;
     std::unique_ptr<Waiting> next;
     for (EffectBuffer stored;; stored.release()) {

@@ -10,7 +10,7 @@
 #include <janus/store.hpp>
 
 #include "grain/completion_queue.hpp"
-#include "grain/store_trouble.hpp"
+#include "grain/store_outage_log.hpp"
 #include "message/effect_buffer.hpp"
 #include "seams/lock.hpp"
 
@@ -20,9 +20,10 @@ class CommitQueue : public std::enable_shared_from_this<CommitQueue> {
 public:
     enum class State : std::uint8_t { stored, open, failed };
 
-    CommitQueue(Cell& cell, Store& store, StoreTrouble& trouble, CompletionQueue& completions,
+    CommitQueue(Cell& cell, Store& store, StoreOutageLog& outage_log, CompletionQueue& completions,
                 std::uint64_t etag)
-        : cell_(cell), store_(store), trouble_(trouble), completions_(completions), etag_(etag)
+        : cell_(cell), store_(store), outage_log_(outage_log), completions_(completions),
+          etag_(etag)
     {}
 
     // Both take over the effects, and let them out in order when all written so far is stored.
@@ -37,7 +38,7 @@ public:
     std::uint64_t etag() const { return etag_; }
     // Once failed: whether the write may have happened all the same.
     bool maybe_stored() const { return maybe_stored_; }
-    StoreFault const& fault() const { return fault_; }
+    StoreFailure const& failure() const { return failure_; }
 
 private:
     friend CompletionQueue;
@@ -50,14 +51,14 @@ private:
     void send(StoreWrite write);
     void complete(CommitResult result);
     void committed(CommitResult result);
-    void looked_up(LoadResult const& result);
-    void go_on();
+    void on_row_read(LoadResult const& result);
+    void on_stored();
     void fail();
     void close();
 
     Cell& cell_;
     Store& store_;
-    StoreTrouble& trouble_;
+    StoreOutageLog& outage_log_;
     CompletionQueue& completions_;
 
     // Of the write in flight.
@@ -67,7 +68,7 @@ private:
     std::uint64_t write_id_ = 0;
     std::int64_t sent_ = 0; // when, if there are metrics
     bool maybe_stored_ = false;
-    StoreFault fault_;
+    StoreFailure failure_;
 
     Lock lock_;
     std::atomic<State> state_{State::stored};

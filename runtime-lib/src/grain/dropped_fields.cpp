@@ -84,7 +84,7 @@ void find_dropped_field(Store& store, std::string_view type, std::uint32_t revis
     std::shared_ptr<Search> const search(new Search{schema_of(type), revision, std::move(done)});
     StoreKey const first{std::string(schema_type), std::string(type) + ' '};
     store.list(first, 1'000, [&store, search, first](ListResult listed) {
-        search->failure = {listed.status, {}, 0, listed.fault};
+        search->failure = {listed.status, {}, 0, listed.failure};
         for (StoreKey const& key : listed.keys) {
             if (key.type == first.type && key.key.starts_with(first.key)) {
                 store.read(key, [search](LoadResult found) {

@@ -48,7 +48,7 @@ Grain::~Grain()
     }
 }
 
-void Grain::belong_to(GrainActivation* activation)
+void Grain::set_activation(GrainActivation* activation)
 {
     activation_ = activation;
     if (activation != nullptr) {
@@ -75,7 +75,7 @@ GrainActivation::~GrainActivation() = default;
 
 EffectBuffer* GrainActivation::effects()
 {
-    return now_ ? &now_->effects : nullptr;
+    return incarnation_ ? &incarnation_->effects : nullptr;
 }
 
 GrainActivation::Step GrainActivation::try_activate()
@@ -85,7 +85,8 @@ GrainActivation::Step GrainActivation::try_activate()
         return Step::wait;
     }
     commits_.reset();
-    GrainRoute::Place const place = route_ ? route_->locate(wanted_) : GrainRoute::Place::here;
+    GrainRoute::Place const place =
+        route_ ? route_->locate(activation_requested_) : GrainRoute::Place::here;
     // A stop that came while it slept has nothing to stop.
     cell_.inbox.fetch_and(~std::uintptr_t{closed}, std::memory_order_acq_rel);
     if (place == GrainRoute::Place::here) {
@@ -96,8 +97,8 @@ GrainActivation::Step GrainActivation::try_activate()
     if (place == GrainRoute::Place::unknown) {
         return Step::wait;
     }
-    wanted_ = false;
-    tell(until_awake_);
+    activation_requested_ = false;
+    tell(activation_listeners_);
     return Step::wait_for_message;
 }
 
@@ -111,25 +112,25 @@ GrainActivation::Step GrainActivation::begin_incarnation()
                                           shown_name(type_.name)));
         }
         refuse_messages(AskError{AskError::ActorDead{}});
-        tell(until_awake_);
+        tell(activation_listeners_);
         return Step::wait_for_message;
     }
     if (host_.is_stopping()) {
         alarm_.reset();
     }
     bool const is_due = alarm_ && alarm_->take_activation_request();
-    if (!has_message(cell_) && !wanted_ && !is_due) {
+    if (!has_message(cell_) && !activation_requested_ && !is_due) {
         cell_.cold_state->stop_requested = false;
         return Step::wait_for_message;
     }
-    wanted_ = false;
-    now_ = std::make_unique<Incarnation>();
-    now_->effects.receivers = route_ ? &route_->receivers() : nullptr;
+    activation_requested_ = false;
+    incarnation_ = std::make_unique<Incarnation>();
+    incarnation_->effects.receivers = route_ ? &route_->receivers() : nullptr;
     RequestShare(first_request(cell_)).give_to(cell_);
     refusal_ = AskError{AskError::ActorCrashed{}};
     cell_.body = type_.make_body(cell_, *this, key_);
     cell_.phase.store(Phase::starting, std::memory_order_relaxed);
-    current().effects = &now_->effects;
+    current().effects = &incarnation_->effects;
     cell_.runtime->metrics.grains.add(1, type_.name);
     if (SimulationObserver* const sim_observer = cell_.runtime->sim_observer()) {
         sim_observer->wakes(*this);
@@ -140,8 +141,8 @@ GrainActivation::Step GrainActivation::begin_incarnation()
 bool GrainActivation::try_release()
 {
     ColdState const& cold_state = *cell_.cold_state;
-    bool const is_remembered = alarm_ || session() || !until_awake_.empty() ||
-                               !until_asleep_.empty() || !cold_state.monitors.empty() ||
+    bool const is_remembered = alarm_ || session() || !activation_listeners_.empty() ||
+                               !deactivation_listeners_.empty() || !cold_state.monitors.empty() ||
                                !cold_state.links.empty() || cold_state.crashes ||
                                loading_.load(std::memory_order_acquire);
     return !is_remembered && (!route_ || route_->try_release()) && host_.try_release(cell_);
@@ -149,13 +150,13 @@ bool GrainActivation::try_release()
 
 void GrainActivation::attach(Grain& grain)
 {
-    now_->grain = &grain;
+    incarnation_->grain = &grain;
 }
 
 // The object's last replies die with it and must not land in a buffer that goes too.
 void GrainActivation::detach() noexcept
 {
-    if (now_ && current().effects == &now_->effects) {
+    if (incarnation_ && current().effects == &incarnation_->effects) {
         current().effects = nullptr;
     }
 }
@@ -165,23 +166,23 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
     if (route_) {
         route_->ended(reason);
     }
-    if (now_) {
+    if (incarnation_) {
         if (alarm_) {
             hand_reminders_to_alarm(phase);
         }
         release_claims();
         cell_.runtime->metrics.grains.add(-1, type_.name);
     }
-    now_.reset();
+    incarnation_.reset();
     if (phase == Phase::starting) {
         cell_.runtime->metrics.activations.increment(type_.name, "failed");
         refuse_messages(refusal_);
     }
     cell_.phase.store(Phase::asleep, std::memory_order_relaxed);
-    if (!wanted_) {
-        tell(until_awake_);
+    if (!activation_requested_) {
+        tell(activation_listeners_);
     }
-    tell(until_asleep_);
+    tell(deactivation_listeners_);
 }
 
 void GrainActivation::refuse_messages(AskError const& error)
@@ -209,7 +210,7 @@ std::shared_ptr<void const> GrainActivation::session() const
 void GrainActivation::request_activation()
 {
     bool const ends = cell_.phase.load(std::memory_order_relaxed) == Phase::stopping;
-    wanted_ = now_ == nullptr || ends;
+    activation_requested_ = incarnation_ == nullptr || ends;
 }
 
 void GrainActivation::tell(Listeners& listeners)
@@ -219,50 +220,52 @@ void GrainActivation::tell(Listeners& listeners)
     }
 }
 
-void GrainActivation::tell_when_awake(Address who, std::shared_ptr<Call> work)
+void GrainActivation::notify_when_active(Address who, std::shared_ptr<Call> work)
 {
-    until_awake_.emplace_back(who, std::move(work));
-    bool const awake = now_ && cell_.phase.load(std::memory_order_relaxed) != Phase::starting;
-    if (awake && !wanted_) {
-        tell(until_awake_);
+    activation_listeners_.emplace_back(who, std::move(work));
+    bool const awake =
+        incarnation_ && cell_.phase.load(std::memory_order_relaxed) != Phase::starting;
+    if (awake && !activation_requested_) {
+        tell(activation_listeners_);
     }
 }
 
-void GrainActivation::tell_when_asleep(Address who, std::shared_ptr<Call> work)
+void GrainActivation::notify_when_inactive(Address who, std::shared_ptr<Call> work)
 {
-    until_asleep_.emplace_back(who, std::move(work));
-    if (!now_) {
-        tell(until_asleep_);
+    deactivation_listeners_.emplace_back(who, std::move(work));
+    if (!incarnation_) {
+        tell(deactivation_listeners_);
     }
 }
 
-void GrainActivation::request_sleep(DeactivationReason reason)
+void GrainActivation::request_deactivation(DeactivationReason reason)
 {
-    if (now_) {
-        now_->sleep_wanted = true;
-        now_->reason = reason;
+    if (incarnation_) {
+        incarnation_->deactivation_requested = true;
+        incarnation_->reason = reason;
     }
 }
 
 bool GrainActivation::begin_shutdown()
 {
-    if (!now_ || std::exchange(now_->is_shutting_down, true)) {
+    if (!incarnation_ || std::exchange(incarnation_->is_shutting_down, true)) {
         return false;
     }
-    request_sleep(DeactivationReason::shutdown);
+    request_deactivation(DeactivationReason::shutdown);
     return true;
 }
 
-void GrainActivation::sleep_if_idle(std::int64_t instant)
+void GrainActivation::deactivate_if_idle(std::int64_t instant)
 {
-    if (now_ && !has_message(cell_) && instant >= now_->idle_since + type_.idle_timeout_ms) {
-        request_sleep(DeactivationReason::idle);
+    if (incarnation_ && !has_message(cell_) &&
+        instant >= incarnation_->idle_since + type_.idle_timeout_ms) {
+        request_deactivation(DeactivationReason::idle);
     }
 }
 
 DeactivationReason GrainActivation::end_reason() const
 {
-    return host_.is_stopping() ? DeactivationReason::shutdown : now_->reason;
+    return host_.is_stopping() ? DeactivationReason::shutdown : incarnation_->reason;
 }
 
 void GrainActivation::deactivated()
@@ -280,12 +283,12 @@ Option<String> GrainActivation::destination() const
 
 void GrainActivation::request_save()
 {
-    now_->save_wanted = type_.persist != Persist::never;
+    incarnation_->save_wanted = type_.persist != Persist::never;
 }
 
 bool GrainActivation::is_saved() const
 {
-    return !now_->save_wanted && !now_->erased_state && !commits_;
+    return !incarnation_->save_wanted && !incarnation_->erased_state && !commits_;
 }
 
 void GrainActivation::reload()
@@ -293,28 +296,28 @@ void GrainActivation::reload()
     if (type_.persist == Persist::never) {
         return;
     }
-    StateReader reader{std::string_view(now_->stored.rewind())};
-    now_->erased_state.reset();
-    now_->reminders = {};
-    reader.read_field(Reminders::tag, now_->reminders.stored);
-    now_->grain->decode(reader);
-    now_->unknown = reader.take_unknown();
+    StateReader reader{std::string_view(incarnation_->stored.rewind())};
+    incarnation_->erased_state.reset();
+    incarnation_->reminders = {};
+    reader.read_field(Reminders::tag, incarnation_->reminders.stored);
+    incarnation_->grain->decode(reader);
+    incarnation_->unknown = reader.take_unknown();
 }
 
 void GrainActivation::erase()
 {
-    now_->grain->construct();
-    now_->unknown = {};
-    now_->reminders = {};
-    now_->reminders_changed = false;
+    incarnation_->grain->construct();
+    incarnation_->unknown = {};
+    incarnation_->reminders = {};
+    incarnation_->reminders_changed = false;
     if (type_.persist != Persist::never) {
-        now_->erased_state = std::make_unique<std::string>(now_->encoded());
+        incarnation_->erased_state = std::make_unique<std::string>(incarnation_->encoded());
     }
 }
 
 Option<Timestamp> GrainActivation::stored_at() const
 {
-    return now_->erased_state ? none : now_->stored_at;
+    return incarnation_->erased_state ? none : incarnation_->stored_at;
 }
 
 void Loading::await_suspend(std::coroutine_handle<> caller) noexcept

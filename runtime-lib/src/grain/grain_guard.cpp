@@ -43,17 +43,19 @@ private:
 };
 
 // Comes back from the grain when it has woken up or fallen asleep.
-class Told final : public Call {
+class Notification final : public Call {
 public:
-    bool yet = false;
-    void run(Cell&) override { yet = true; }
+    bool has_arrived = false;
+    void run(Cell&) override { has_arrived = true; }
 };
 
-class Until : Waiter {
+class NotificationWait : Waiter {
 public:
-    Until(Cell& cell, Told const& told) : Waiter{&Until::is_ready}, cell_(cell), told_(told) {}
-    Until(Until const&) = delete;
-    Until& operator=(Until const&) = delete;
+    NotificationWait(Cell& cell, Notification const& notification)
+        : Waiter{&NotificationWait::is_ready}, cell_(cell), notification_(notification)
+    {}
+    NotificationWait(NotificationWait const&) = delete;
+    NotificationWait& operator=(NotificationWait const&) = delete;
 
     bool await_ready() const noexcept { return false; }
     void await_suspend(std::coroutine_handle<> caller) noexcept { suspend(cell_, caller, *this); }
@@ -62,38 +64,38 @@ public:
 private:
     static bool is_ready(Waiter const& waiter) noexcept
     {
-        return static_cast<Until const&>(waiter).told_.yet;
+        return static_cast<NotificationWait const&>(waiter).notification_.has_arrived;
     }
 
     Cell& cell_;
-    Told const& told_;
+    Notification const& notification_;
 };
 
-enum class Wanted : std::uint8_t { awake, asleep };
+enum class Wanted : std::uint8_t { active, inactive };
 
-class GuardOrder final : public Call {
+class GuardCommand final : public Call {
 public:
-    GuardOrder(Wanted wanted, Address guard, std::shared_ptr<Told> told)
-        : wanted_(wanted), guard_(guard), told_(std::move(told))
+    GuardCommand(Wanted wanted, Address guard, std::shared_ptr<Notification> notification)
+        : wanted_(wanted), guard_(guard), notification_(std::move(notification))
     {}
 
     void run(Cell& cell) override
     {
         GrainActivation& activation = activation_of(cell);
-        if (wanted_ == Wanted::awake) {
+        if (wanted_ == Wanted::active) {
             activation.request_activation();
-            activation.tell_when_awake(guard_, told_);
+            activation.notify_when_active(guard_, notification_);
         } else {
-            activation.request_sleep(DeactivationReason::shutdown);
-            activation.tell_when_asleep(guard_, told_);
+            activation.request_deactivation(DeactivationReason::shutdown);
+            activation.notify_when_inactive(guard_, notification_);
         }
     }
-    void refuse() noexcept override { post_call(guard_, told_); }
+    void refuse() noexcept override { post_call(guard_, notification_); }
 
 private:
     Wanted wanted_;
     Address guard_;
-    std::shared_ptr<Told> told_;
+    std::shared_ptr<Notification> notification_;
 };
 
 class GrainGuard final : public Body {
@@ -106,10 +108,10 @@ public:
     Behaviour on_start() override
     {
         monitor_address(grain_);
-        return until(Wanted::awake); // only then does the next child start
+        return until(Wanted::active); // only then does the next child start
     }
-    Behaviour on_stop(ExitReason const&) override { return until(Wanted::asleep); }
-    Behaviour run() override { return pass_on(); }
+    Behaviour on_stop(ExitReason const&) override { return until(Wanted::inactive); }
+    Behaviour run() override { return forward_messages(); }
     // Falling asleep is no end. A crash is ours too: the supervisor then starts us again.
     Behaviour on_down(Pid, ExitReason const& reason) override
     {
@@ -120,7 +122,7 @@ public:
         }
         monitor_address(grain_);
         if (is_lost) {
-            wake_grain_up(grain_);
+            activate_grain(grain_);
         }
         return {};
     }
@@ -128,12 +130,12 @@ public:
 private:
     Behaviour until(Wanted wanted)
     {
-        auto const told = std::make_shared<Told>();
-        post_call(grain_, std::make_shared<GuardOrder>(wanted, address_of(cell_), told));
-        Until until(cell_, *told);
+        auto const notification = std::make_shared<Notification>();
+        post_call(grain_, std::make_shared<GuardCommand>(wanted, address_of(cell_), notification));
+        NotificationWait until(cell_, *notification);
         co_await until;
     }
-    Behaviour pass_on()
+    Behaviour forward_messages()
     {
         for (;;) {
             NextMessage next(cell_);

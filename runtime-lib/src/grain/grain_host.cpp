@@ -21,29 +21,29 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::int64_t many_cells = 2'048;
+constexpr std::int64_t hibernation_threshold = 2'048;
 
-constinit std::atomic<GrainTypeMark const*> last_mark{nullptr};
+constinit std::atomic<GrainTypeRegistration const*> last_registration{nullptr};
 
-std::shared_ptr<Call> take_note(GrainControl note)
+std::shared_ptr<Call> make_control_call(GrainControl note)
 {
     return make_call(
-        [note = std::move(note)](Cell& cell) { activation_of(cell).route()->take(note); });
+        [note = std::move(note)](Cell& cell) { activation_of(cell).route()->on_control(note); });
 }
 
 } // namespace
 
-GrainTypeMark::GrainTypeMark(GrainType const& type_)
-    : type(type_), next(last_mark.load(std::memory_order_relaxed))
+GrainTypeRegistration::GrainTypeRegistration(GrainType const& type_)
+    : type(type_), next(last_registration.load(std::memory_order_relaxed))
 {
-    while (!last_mark.compare_exchange_weak(next, this, std::memory_order_release)) {
+    while (!last_registration.compare_exchange_weak(next, this, std::memory_order_release)) {
     }
 }
 
 std::vector<GrainType const*> program_grain_types()
 {
     std::vector<GrainType const*> types;
-    GrainTypeMark const* mark = last_mark.load(std::memory_order_acquire);
+    GrainTypeRegistration const* mark = last_registration.load(std::memory_order_acquire);
     for (; mark != nullptr; mark = mark->next) {
         types.push_back(&mark->type);
     }
@@ -59,7 +59,7 @@ bool program_has_durable_grains()
 
 GrainHost::GrainHost(Runtime& runtime, Stores* stores, std::string where, std::string program)
     : runtime_(runtime), stores_(stores), where_(std::move(where)), program_(std::move(program)),
-      store_trouble_(runtime.log())
+      outage_log_(runtime.log())
 {
     for (std::uint32_t shard = 0; shard < NameTable::shards; ++shard) {
         shards_.emplace_back(archive_, shard);
@@ -101,13 +101,13 @@ GrainName GrainHost::name_of(std::uint32_t generation)
 
 void GrainHost::tell(Address grain, GrainControl note)
 {
-    post_call(grain, take_note(std::move(note)));
+    post_call(grain, make_control_call(std::move(note)));
 }
 
-void GrainHost::inherit(Address grain, OwnedEnvelope message)
+void GrainHost::accept_transferred(Address grain, OwnedEnvelope message)
 {
     post_call(grain, make_call([message = std::move(message)](Cell& cell) mutable {
-                  activation_of(cell).route()->inherit(std::move(message));
+                  activation_of(cell).route()->accept_transferred(std::move(message));
               }));
 }
 
@@ -146,7 +146,7 @@ Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
         if (name.hibernation) {
             name.activation->resume(std::move(name.hibernation));
         }
-        shard.woke_up(name);
+        shard.mark_active(name);
         cells_.fetch_add(1, std::memory_order_relaxed);
         // Its first turn parks it, ready for a message.
         runtime_.ready(made);
@@ -154,9 +154,9 @@ Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
     return address_of(name.activation->cell());
 }
 
-bool GrainHost::is_crowded() noexcept
+bool GrainHost::is_under_memory_pressure() noexcept
 {
-    return (cells_.load(std::memory_order_relaxed) > many_cells ||
+    return (cells_.load(std::memory_order_relaxed) > hibernation_threshold ||
             runtime_.should_inject(Faults::Site::memory_pressure)) &&
            runtime_.observer() == nullptr && !is_stopping();
 }
@@ -183,7 +183,7 @@ bool GrainHost::try_release(Cell& cell, std::function<std::unique_ptr<Hibernatio
         if (pack) {
             name.hibernation = pack();
         } else if (!is_stopping()) { // then the archive is not worth its time
-            shard.fell_asleep(name);
+            shard.mark_inactive(name);
         }
     }
     cells_.fetch_sub(1, std::memory_order_relaxed);
@@ -268,8 +268,8 @@ void GrainHost::wake_all()
 
 void GrainHost::sweep(std::int64_t elapsed_milliseconds)
 {
-    auto const sweep =
-        make_call([=](Cell& cell) { activation_of(cell).sleep_if_idle(elapsed_milliseconds); });
+    auto const sweep = make_call(
+        [=](Cell& cell) { activation_of(cell).deactivate_if_idle(elapsed_milliseconds); });
     for_each_cell([&](Cell& cell) { post_call(address_of(cell), sweep); });
     for (std::uint32_t const generation : hibernating()) {
         post_call(find(generation, false), sweep);
@@ -305,18 +305,18 @@ Address find_grain(Runtime& runtime, GrainType const& type, std::string key)
     return host_of(runtime).find(type, std::move(key));
 }
 
-void wake_grain_up(Address grain)
+void activate_grain(Address grain)
 {
     post_call(grain, make_call([](Cell& cell) { activation_of(cell).request_activation(); }));
 }
 
-void put_grain_to_sleep(Address grain)
+void deactivate_grain(Address grain)
 {
     if (grain.is_grain() && grain.cell->runtime->nodes != nullptr) {
-        return post_call(grain, take_note(GrainControl{GrainControl::deactivate}));
+        return post_call(grain, make_control_call(GrainControl{GrainControl::deactivate}));
     }
     post_call(grain, make_call([](Cell& cell) {
-                  activation_of(cell).request_sleep(DeactivationReason::requested);
+                  activation_of(cell).request_deactivation(DeactivationReason::requested);
               }));
 }
 

@@ -19,7 +19,7 @@
 #include "grain/completion_queue.hpp"
 #include "grain/grain_route.hpp"
 #include "grain/name_table.hpp"
-#include "grain/store_trouble.hpp"
+#include "grain/store_outage_log.hpp"
 #include "message/grain_directory.hpp"
 #include "seams/lock.hpp"
 
@@ -42,21 +42,21 @@ public:
     Address find(std::string_view type, std::string key, Protocols const& protocols) override;
     GrainName name_of(std::uint32_t generation) override;
     void tell(Address grain, GrainControl note) override;
-    void inherit(Address grain, OwnedEnvelope message) override;
+    void accept_transferred(Address grain, OwnedEnvelope message) override;
     // Each cell looks again where its grain lives.
     void wake_all();
     // Takes a grain's cell back, in its turn: false if somebody has just sent it something. If it
     // is awake, `pack` gives what is left of it.
     bool try_release(Cell& cell, std::function<std::unique_ptr<Hibernation>()> const& pack = {});
     // So many grains have a cell that the idle ones should hibernate.
-    bool is_crowded() noexcept;
+    bool is_under_memory_pressure() noexcept;
     // Throws StoreError.
     Store& store();
     // The same, in a cluster.
     RecoveringStore& shared_store();
     // Gives up what `Store::load` gave, if the store is open.
     void release(StoreKey key);
-    StoreTrouble& store_trouble() noexcept { return store_trouble_; }
+    StoreOutageLog& outage_log() noexcept { return outage_log_; }
     CompletionQueue& completions() noexcept { return completions_; }
     // Puts those to sleep whose idle time-out will have passed at this instant of the system.
     void sweep(std::int64_t elapsed_milliseconds);
@@ -107,7 +107,7 @@ private:
     CompletionQueue completions_{runtime_};
     std::unique_ptr<Store> store_;
     RecoveringStore* recovering_ = nullptr; // a part of it
-    StoreTrouble store_trouble_;
+    StoreOutageLog outage_log_;
 };
 
 GrainHost& host_of(Runtime& runtime) noexcept;

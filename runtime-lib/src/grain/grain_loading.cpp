@@ -21,7 +21,8 @@ namespace janus::detail {
 namespace {
 
 // A field that a newer revision lacks is not new: a migration has taken its value elsewhere.
-std::string problem_in(StateReader const& reader, GrainLoad const& load, GrainType const& type)
+std::string decoding_problem(StateReader const& reader, GrainLoad const& load,
+                             GrainType const& type)
 {
     std::uint32_t const revision = load.result.row.revision;
     std::string const& lacking = load.dropped.empty() ? reader.absent_field() : load.dropped;
@@ -38,15 +39,15 @@ std::string problem_in(StateReader const& reader, GrainLoad const& load, GrainTy
 
 void GrainActivation::begin_load()
 {
-    now_->load = std::make_shared<GrainLoad>();
+    incarnation_->load = std::make_shared<GrainLoad>();
     if (type_.persist == Persist::never) {
-        now_->load->result.status = StoreStatus::done;
-        now_->load->ready.store(true, std::memory_order_release);
+        incarnation_->load->result.status = StoreStatus::done;
+        incarnation_->load->ready.store(true, std::memory_order_release);
         return;
     }
     cell_.runtime->begin_pending();
     loading_.store(true, std::memory_order_relaxed);
-    load_row(now_->load, 0);
+    load_row(incarnation_->load, 0);
 }
 
 // A grain that was never stored under its name may have been under an older one (`@was`). All are
@@ -65,7 +66,7 @@ void GrainActivation::load_row(std::shared_ptr<GrainLoad> load, std::size_t name
             load->result.row.epoch = epoch;
         }
         load->is_found = load->is_found || stored;
-        if (!fails && name < type_.older_names.size()) {
+        if (!fails && name < type_.former_names.size()) {
             load_row(load, name + 1);
             return;
         }
@@ -81,7 +82,7 @@ void GrainActivation::load_row(std::shared_ptr<GrainLoad> load, std::size_t name
                                end_load(*load);
                            });
     };
-    std::string_view const stored_as = name == 0 ? type_.name : type_.older_names[name - 1];
+    std::string_view const stored_as = name == 0 ? type_.name : type_.former_names[name - 1];
     try {
         StoreKey key{std::string(stored_as), key_};
         route_ ? route_->load(std::move(key), loaded) : host_.store().load(std::move(key), loaded);
@@ -105,22 +106,23 @@ void GrainActivation::end_load(GrainLoad& load)
 
 bool GrainActivation::is_loaded() const
 {
-    return now_->load->ready.load(std::memory_order_acquire);
+    return incarnation_->load->ready.load(std::memory_order_acquire);
 }
 
 void GrainActivation::check_loaded()
 {
-    may_answer(); // the row may have shown that it never will
-    LoadResult& result = now_->load->result;
-    if (result.status == StoreStatus::done && !now_->stored.load(result.row)) {
+    check_lease(); // the row may have shown that it never will
+    LoadResult& result = incarnation_->load->result;
+    if (result.status == StoreStatus::done && !incarnation_->stored.load(result.row)) {
         result.status = StoreStatus::unavailable;
-        result.fault = {"a stored state is damaged: it is not what was written. Restore the store "
-                        "from a backup.",
-                        true};
+        result.failure = {
+            "a stored state is damaged: it is not what was written. Restore the store "
+            "from a backup.",
+            true};
     }
     if (result.status == StoreStatus::done) {
-        now_->etag = result.row.etag;
-        now_->epoch = result.row.epoch;
+        incarnation_->etag = result.row.etag;
+        incarnation_->epoch = result.row.epoch;
         return;
     }
     if (result.status == StoreStatus::elsewhere) {
@@ -132,16 +134,16 @@ void GrainActivation::check_loaded()
         throw ActivationRefused(refusal_);
     }
     refusal_ = AskError{AskError::StorageFailed{false}};
-    fail_with_store(refusal_, result.fault);
+    fail_with_store(refusal_, result.failure);
 }
 
 // The host says once what the store has; a crash report for each message says no more.
-void GrainActivation::fail_with_store(AskError const& error, StoreFault const& fault)
+void GrainActivation::fail_with_store(AskError const& error, StoreFailure const& failure)
 {
-    if (fault.text.empty()) {
+    if (failure.text.empty()) {
         throw EscapedError(error);
     }
-    host_.store_trouble().begin(text(), fault);
+    host_.outage_log().begin(text(), failure);
     throw ReportedError(error);
 }
 
@@ -151,11 +153,11 @@ void GrainActivation::release_claims()
     if (type_.persist == Persist::never) {
         return;
     }
-    if (!route_ && now_->etag == 0 &&
+    if (!route_ && incarnation_->etag == 0 &&
         (!commits_ || commits_->state() == CommitQueue::State::failed)) {
         host_.release(row_of(*this));
     }
-    for (std::string_view const older : type_.older_names) {
+    for (std::string_view const older : type_.former_names) {
         // A grain that still has that name may have its host here.
         if (!route_ || std::ranges::count(program_grain_types(), older, &GrainType::name) == 0) {
             host_.release({std::string(older), key_});
@@ -165,34 +167,35 @@ void GrainActivation::release_claims()
 
 void GrainActivation::restore(Grain& grain)
 {
-    if (StoreRow const& row = now_->load->result.row; row.has_state) {
+    if (StoreRow const& row = incarnation_->load->result.row; row.has_state) {
         read_state(grain, row);
     } else if (alarm_ && type_.persist == Persist::never) {
-        now_->reminders = alarm_->stored;
+        incarnation_->reminders = alarm_->stored;
     }
-    if (alarm_ || (!now_->reminders.is_empty() && ensure_alarm() != nullptr)) {
-        alarm_->stored = now_->reminders;
+    if (alarm_ || (!incarnation_->reminders.is_empty() && ensure_alarm() != nullptr)) {
+        alarm_->stored = incarnation_->reminders;
     }
 }
 
 void GrainActivation::read_state(Grain& grain, StoreRow const& row)
 {
-    now_->stored_at = Timestamp::from_milliseconds(row.stored_at);
+    incarnation_->stored_at = Timestamp::from_milliseconds(row.stored_at);
     if (row.revision < type_.revision && migrate(grain, row)) {
         return;
     }
     PrefaultedHeap const heap(row.bytes.size());
     StateReader reader(std::string_view(row.bytes), type_.unknown);
-    reader.read_field(Reminders::tag, now_->reminders.stored);
+    reader.read_field(Reminders::tag, incarnation_->reminders.stored);
     grain.decode(reader);
-    now_->newer_revision = row.revision > type_.revision ? row.revision : 0;
-    if (std::string const problem = problem_in(reader, *now_->load, type_); !problem.empty()) {
+    incarnation_->newer_revision = row.revision > type_.revision ? row.revision : 0;
+    if (std::string const problem = decoding_problem(reader, *incarnation_->load, type_);
+        !problem.empty()) {
         refusal_ = AskError{AskError::StorageFailed{false}};
         throw EscapedError(Error("StorageFailed", "the stored state of " + String(type_.name) +
                                                       " cannot be read: " + String(problem)));
     }
     report_unknown(reader);
-    now_->unknown = reader.take_unknown();
+    incarnation_->unknown = reader.take_unknown();
 }
 
 // A renamed field looks like a lost one: its value is kept, but the program does not see it.
@@ -220,7 +223,7 @@ void GrainActivation::report_unknown(StateReader const& reader) const
 bool GrainActivation::migrate(Grain& grain, StoreRow const& row)
 {
     OldState old(row.bytes);
-    old.read("@reminders", now_->reminders.stored);
+    old.read("@reminders", incarnation_->reminders.stored);
     bool stepped = false;
     grain.adopt(old);
     for (std::uint32_t revision = row.revision; revision < type_.revision;) {
@@ -228,7 +231,7 @@ bool GrainActivation::migrate(Grain& grain, StoreRow const& row)
         revision = next == 0 ? revision + 1 : next;
         if (next != 0) {
             stepped = true;
-            old.overlay(now_->encoded());
+            old.overlay(incarnation_->encoded());
         }
     }
     return stepped;
@@ -241,18 +244,18 @@ void GrainActivation::activated()
     if (route_) {
         route_->activated();
     }
-    if (may_answer()) {
-        now_->effects.release();
+    if (check_lease()) {
+        incarnation_->effects.release();
     }
-    now_->idle_since = now_milliseconds(cell_);
-    StoreRow& row = now_->load->result.row;
+    incarnation_->idle_since = now_milliseconds(cell_);
+    StoreRow& row = incarnation_->load->result.row;
     if (row.bytes.size() >= StoredState::huge && row.revision == type_.revision && !has_tasks()) {
-        now_->stored.adopt(*now_, std::move(row.bytes));
+        incarnation_->stored.adopt(*incarnation_, std::move(row.bytes));
     } else if (type_.persist != Persist::never) {
-        now_->stored.begin(*now_, row.bytes);
+        incarnation_->stored.begin(*incarnation_, row.bytes);
     }
-    now_->load.reset();
-    tell(until_awake_);
+    incarnation_->load.reset();
+    tell(activation_listeners_);
 }
 
 } // namespace janus::detail

@@ -37,20 +37,20 @@ void GrainActivation::remind(String const& name, Duration after, Duration every)
     std::int64_t const due = now + std::max(after, min_reminder_time).millis();
     std::int64_t const period =
         every > Duration() ? std::max(every, min_reminder_time).millis() : 0;
-    now_->reminders.set({name, due, period}, now);
-    now_->reminders_changed = true;
+    incarnation_->reminders.set({name, due, period}, now);
+    incarnation_->reminders_changed = true;
     ensure_alarm();
 }
 
 void GrainActivation::forget(String const& name)
 {
-    now_->reminders_changed |= now_->reminders.forget(name);
+    incarnation_->reminders_changed |= incarnation_->reminders.forget(name);
 }
 
 void GrainActivation::note_overdue_row()
 {
     // An active grain looks at its reminders whenever its cell is woken, as it is now.
-    if (!now_ && ensure_alarm() != nullptr) {
+    if (!incarnation_ && ensure_alarm() != nullptr) {
         alarm_->note_overdue_row();
     }
 }
@@ -65,22 +65,22 @@ bool GrainActivation::delays_reminders() const
 GrainActivation::Step GrainActivation::step_for_reminders()
 {
     if (!commit_is_open()) {
-        alarm_->confirm(now_->reminders);
+        alarm_->confirm(incarnation_->reminders);
     } else if (alarm_->is_firing()) {
         return Step::wait;
     }
     if (cell_.phase.load(std::memory_order_relaxed) != Phase::running || host_.is_stopping()) {
         return Step::proceed;
     }
-    if (std::optional<Reminder> due = alarm_->next_to_fire(now_->reminders)) {
+    if (std::optional<Reminder> due = alarm_->next_to_fire(incarnation_->reminders)) {
         if (commit_is_open()) {
             return Step::wait;
         }
         alarm_->begin_firing(*std::move(due));
         return Step::fire_reminder;
     }
-    alarm_->set_for(now_->reminders);
-    if (now_->reminders.is_empty() && alarm_->stored.is_empty() && !alarm_->is_firing() &&
+    alarm_->set_for(incarnation_->reminders);
+    if (incarnation_->reminders.is_empty() && alarm_->stored.is_empty() && !alarm_->is_firing() &&
         !commits_) {
         alarm_.reset();
     }
@@ -95,17 +95,20 @@ Behaviour GrainActivation::fire_reminder()
     }
     cell_.runtime->metrics.reminder_delay.observe(
         milliseconds(wall_milliseconds(cell_) - reminder.due));
-    return now_->grain->on_reminder(reminder.name, Timestamp::from_milliseconds(reminder.due));
+    return incarnation_->grain->on_reminder(reminder.name,
+                                            Timestamp::from_milliseconds(reminder.due));
 }
 
 void GrainActivation::complete_reminder()
 {
     // A `save()` in the hook comes too early to include the completion. If the program has left
     // nothing unsaved, the completion can be stored without storing anything else.
-    if (type_.persist == Persist::manual && !now_->erased_state && !has_changed(Moment::mid_turn)) {
+    if (type_.persist == Persist::manual && !incarnation_->erased_state &&
+        !has_changed(Moment::mid_turn)) {
         request_save();
     }
-    now_->reminders_changed |= now_->reminders.complete(alarm_->firing(), wall_milliseconds(cell_));
+    incarnation_->reminders_changed |=
+        incarnation_->reminders.complete(alarm_->firing(), wall_milliseconds(cell_));
     alarm_->complete_firing();
 }
 
@@ -117,7 +120,7 @@ void GrainActivation::hand_reminders_to_alarm(Phase phase)
     }
     bool const has_started = phase != Phase::starting;
     if (has_started && type_.persist == Persist::never) {
-        alarm_->stored = now_->reminders;
+        alarm_->stored = incarnation_->reminders;
     }
     using Ending = ReminderAlarm::Ending;
     Ending const ending = !has_started           ? Ending::activation_failed

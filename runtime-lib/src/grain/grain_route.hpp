@@ -54,8 +54,8 @@ public:
 
     // -- at any time
     virtual RecentReceivers& receivers() = 0;
-    virtual void take(GrainControl const& note) = 0;
-    virtual void inherit(OwnedEnvelope message) = 0;
+    virtual void on_control(GrainControl const& note) = 0;
+    virtual void accept_transferred(OwnedEnvelope message) = 0;
     // Its incarnation has; without one, it was killed.
     virtual void ended(ExitReason const& reason) = 0;
 };

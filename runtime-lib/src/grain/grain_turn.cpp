@@ -21,9 +21,9 @@ namespace janus::detail {
 
 GrainActivation::Step GrainActivation::before_wait(Wait wait)
 {
-    now_->resumed_from.reset();
+    incarnation_->resumed_from.reset();
     try {
-        if (!may_answer()) {
+        if (!check_lease()) {
             return Step::wait;
         }
         switch (wait) {
@@ -37,30 +37,31 @@ GrainActivation::Step GrainActivation::before_wait(Wait wait)
         }
         return settle_other();
     } catch (...) {
-        now_->failure = std::current_exception();
+        incarnation_->failure = std::current_exception();
         return Step::failed;
     }
 }
 
 // In a cluster a node that may have been replaced must be silent. Throws once it knows that it was.
-bool GrainActivation::may_answer()
+bool GrainActivation::check_lease()
 {
     GrainRoute::Permit const permit = route_ ? route_->permit() : GrainRoute::Permit::held;
     if (permit == GrainRoute::Permit::lost) {
         refusal_ = AskError{AskError::NodeLost{}};
-        now_->effects.drop(refusal_);
+        incarnation_->effects.drop(refusal_);
         throw PropagatedExit{node_lost()};
     }
-    bool const is_held_up = permit == GrainRoute::Permit::lapsed;
-    if (!std::exchange(now_->is_held_up, is_held_up) && is_held_up) {
+    bool const is_waiting_for_lease = permit == GrainRoute::Permit::lapsed;
+    if (!std::exchange(incarnation_->is_waiting_for_lease, is_waiting_for_lease) &&
+        is_waiting_for_lease) {
         cell_.runtime->metrics.held_turns.increment();
     }
-    return !is_held_up;
+    return !is_waiting_for_lease;
 }
 
 std::exception_ptr GrainActivation::failure() const
 {
-    return now_->failure;
+    return incarnation_->failure;
 }
 
 // Adopts commits that are done. Throws if one failed: the activation then ends.
@@ -73,13 +74,13 @@ bool GrainActivation::commit_is_open()
     case CommitQueue::State::open:
         return true;
     case CommitQueue::State::failed:
-        now_->effects.drop(AskError{AskError::StorageFailed{false}});
+        incarnation_->effects.drop(AskError{AskError::StorageFailed{false}});
         fail_with_store(AskError{AskError::StorageFailed{commits_->maybe_stored()}},
-                        commits_->fault());
+                        commits_->failure());
     case CommitQueue::State::stored:
         break;
     }
-    now_->etag = std::exchange(commits_, nullptr)->etag();
+    incarnation_->etag = std::exchange(commits_, nullptr)->etag();
     return false;
 }
 
@@ -92,20 +93,21 @@ void GrainActivation::release_effects()
 {
     bool const waits =
         commits_ && !cell_.runtime->should_inject(Faults::Site::bug_sends_before_commit);
-    waits ? commits_->add(now_->effects) : now_->effects.release();
+    waits ? commits_->add(incarnation_->effects) : incarnation_->effects.release();
 }
 
 void GrainActivation::leave_unchanged()
 {
-    now_->untouched = true;
+    incarnation_->untouched = true;
 }
 
 bool GrainActivation::has_changed(Moment moment)
 {
-    if (now_->untouched && !now_->reminders_changed) {
+    if (incarnation_->untouched && !incarnation_->reminders_changed) {
         return false;
     }
-    return now_->stored.has_changed(*now_, moment) || now_->reminders_changed;
+    return incarnation_->stored.has_changed(*incarnation_, moment) ||
+           incarnation_->reminders_changed;
 }
 
 // Commits what has changed if `stores_changes`. An `erase()` is committed in any case, but the
@@ -113,23 +115,23 @@ bool GrainActivation::has_changed(Moment moment)
 // was started.
 bool GrainActivation::commit_changes(Moment moment, bool stores_changes)
 {
-    std::unique_ptr<std::string> const erased = std::move(now_->erased_state);
+    std::unique_ptr<std::string> const erased = std::move(incarnation_->erased_state);
     if (erased) {
-        now_->stored.restart(std::move(*erased));
-        now_->newer_revision = 0;
+        incarnation_->stored.restart(std::move(*erased));
+        incarnation_->newer_revision = 0;
     }
     StoreWrite write;
     if (stores_changes && has_changed(moment)) {
-        now_->stored.write(*now_, moment, write);
-        now_->reminders_changed = false;
-        write.next_reminder = now_->reminders.earliest();
+        incarnation_->stored.write(*incarnation_, moment, write);
+        incarnation_->reminders_changed = false;
+        write.next_reminder = incarnation_->reminders.earliest();
     } else if (erased) {
         write.erase = true;
     } else {
         return false;
     }
     if (alarm_) {
-        alarm_->stored = write.erase ? Reminders() : now_->reminders;
+        alarm_->stored = write.erase ? Reminders() : incarnation_->reminders;
     }
     start_commit(std::move(write));
     return true;
@@ -138,26 +140,26 @@ bool GrainActivation::commit_changes(Moment moment, bool stores_changes)
 void GrainActivation::start_commit(StoreWrite write)
 {
     write.key = row_of(*this);
-    write.epoch = now_->epoch;
+    write.epoch = incarnation_->epoch;
     write.write_id = cell_.runtime->random().next();
     write.stored_at = wall_milliseconds(cell_);
-    write.revision = std::max(type_.revision, now_->newer_revision);
-    now_->stored_at =
+    write.revision = std::max(type_.revision, incarnation_->newer_revision);
+    incarnation_->stored_at =
         write.erase ? Option<Timestamp>() : Timestamp::from_milliseconds(write.stored_at);
     if (!commits_) {
-        commits_ = std::make_shared<CommitQueue>(cell_, host_.store(), host_.store_trouble(),
-                                                 host_.completions(), now_->etag);
+        commits_ = std::make_shared<CommitQueue>(cell_, host_.store(), host_.outage_log(),
+                                                 host_.completions(), incarnation_->etag);
     }
     if (SimulationObserver* const sim_observer = cell_.runtime->sim_observer()) {
         sim_observer->writes(*this, write.write_id);
     }
-    commits_->add(std::move(write), now_->effects);
+    commits_->add(std::move(write), incarnation_->effects);
 }
 
 void GrainActivation::save_now()
 {
     request_save();
-    if (now_->save_wanted) {
+    if (incarnation_->save_wanted) {
         commit_changes(Moment::mid_turn, true);
     }
 }
@@ -166,33 +168,33 @@ void GrainActivation::save_now()
 bool GrainActivation::store_is_due()
 {
     // A crash must not lose a reminder, so only a grain that decides by itself may hold one back.
-    if (now_->reminders_changed && type_.persist != Persist::manual) {
+    if (incarnation_->reminders_changed && type_.persist != Persist::manual) {
         return true;
     }
     if (type_.persist != Persist::interval) {
-        return type_.persist == Persist::turn || now_->save_wanted;
+        return type_.persist == Persist::turn || incarnation_->save_wanted;
     }
-    Timer& interval = now_->interval;
+    Timer& interval = incarnation_->interval;
     if (interval.fired.load(std::memory_order_acquire)) {
         interval.fired.store(false, std::memory_order_relaxed);
-        now_->interval_runs = false;
+        incarnation_->interval_runs = false;
         return true;
     }
-    if (!now_->interval_runs && now_->took_message) {
-        now_->interval_runs = true;
+    if (!incarnation_->interval_runs && incarnation_->took_message) {
+        incarnation_->interval_runs = true;
         arm(interval, cell_, now_milliseconds(cell_) + type_.persist_interval_ms);
     }
-    return now_->save_wanted;
+    return incarnation_->save_wanted;
 }
 
 bool GrainActivation::begin_interleaved() noexcept
 {
-    return std::exchange(now_->untouched, false);
+    return std::exchange(incarnation_->untouched, false);
 }
 
 void GrainActivation::end_interleaved(bool untouched) noexcept
 {
-    now_->untouched = untouched;
+    incarnation_->untouched = untouched;
 }
 
 // The message is done: what it changed is on its way to the store, and what it sent behind that.
@@ -201,8 +203,8 @@ void GrainActivation::settle_message(Moment moment)
     if (type_.persist != Persist::never) {
         commit_changes(moment, store_is_due());
     }
-    now_->untouched = false;
-    now_->save_wanted = false;
+    incarnation_->untouched = false;
+    incarnation_->save_wanted = false;
     release_effects();
 }
 
@@ -226,7 +228,7 @@ GrainActivation::Step GrainActivation::settle_receive()
     settle_message(moment);
     if (route_ && moment == Moment::at_rest && !has_notices(*cell_.cold_state) &&
         cell_.phase.load(std::memory_order_relaxed) == Phase::running && route_->must_leave()) {
-        now_->reason = DeactivationReason::migrating;
+        incarnation_->reason = DeactivationReason::migrating;
         return commit_is_open() ? Step::wait : Step::sleep;
     }
     if (route_ && !has_unstored_turns()) {
@@ -239,8 +241,8 @@ GrainActivation::Step GrainActivation::settle_receive()
         if (moment != Moment::at_rest || type_.persist != Persist::turn) {
             return Step::wait;
         }
-        if (Step const step = step_beside_commit(); step != Step::proceed) {
-            now_->untouched = true; // no code of the grain runs until it comes here again
+        if (Step const step = step_during_commit(); step != Step::proceed) {
+            incarnation_->untouched = true; // no code of the grain runs until it comes here again
             return step;
         }
     }
@@ -249,7 +251,7 @@ GrainActivation::Step GrainActivation::settle_receive()
 
 // Only a request begins before the turns ahead of it are stored: if they fail it does too, and a
 // message that nobody waits for would be lost without a word.
-GrainActivation::Step GrainActivation::step_beside_commit()
+GrainActivation::Step GrainActivation::step_during_commit()
 {
     if (cell_.phase.load(std::memory_order_relaxed) != Phase::running || commits_->is_full()) {
         return Step::wait;
@@ -265,7 +267,7 @@ GrainActivation::Step GrainActivation::step_beside_commit()
 GrainActivation::Step GrainActivation::settle_other()
 {
     if (cell_.phase.load(std::memory_order_relaxed) == Phase::starting) {
-        now_->effects.release();
+        incarnation_->effects.release();
         return Step::proceed;
     }
     for (;;) {
@@ -276,7 +278,8 @@ GrainActivation::Step GrainActivation::settle_other()
             break;
         }
         bool const held = type_.persist == Persist::turn;
-        bool const point = now_->save_wanted || (held && now_->effects.holds_message());
+        bool const point =
+            incarnation_->save_wanted || (held && incarnation_->effects.holds_message());
         if (held && !point) {
             return Step::proceed;
         }
@@ -285,35 +288,35 @@ GrainActivation::Step GrainActivation::settle_other()
             break;
         }
     }
-    now_->save_wanted = false;
-    now_->effects.release();
+    incarnation_->save_wanted = false;
+    incarnation_->effects.release();
     return Step::proceed;
 }
 
 GrainActivation::Step GrainActivation::step_for_idleness()
 {
     // One message per step, so that each passes here; every so often the others have their turn.
-    bool const others = ++now_->messages % turn_budget == 0;
+    bool const others = ++incarnation_->messages % turn_budget == 0;
     cell_.messages_left.store(others ? 0 : 1, std::memory_order_relaxed);
-    if (std::exchange(now_->took_message, false)) {
+    if (std::exchange(incarnation_->took_message, false)) {
         // It waits for twice its last pause, so that a grain in regular use keeps its cell.
         std::int64_t const now = now_milliseconds(cell_);
-        std::int64_t const pause = now - std::exchange(now_->idle_since, now);
-        now_->hibernates_at =
-            pause > 1'000 ? now + 5 : std::max(now_->hibernates_at, now + 5 + 2 * pause);
+        std::int64_t const pause = now - std::exchange(incarnation_->idle_since, now);
+        incarnation_->hibernates_at =
+            pause > 1'000 ? now + 5 : std::max(incarnation_->hibernates_at, now + 5 + 2 * pause);
     }
     if (has_message(cell_)) {
-        now_->took_message = true;
+        incarnation_->took_message = true;
         return Step::proceed;
     }
     if (cell_.phase.load(std::memory_order_relaxed) != Phase::running) {
         return Step::proceed;
     }
-    if (now_->sleep_wanted) {
+    if (incarnation_->deactivation_requested) {
         return Step::sleep;
     }
     if (cell_.runtime->should_inject(Faults::Site::grain_deactivates)) {
-        now_->reason = DeactivationReason::memory;
+        incarnation_->reason = DeactivationReason::memory;
         return Step::sleep;
     }
     return wait_while_idle();
@@ -321,21 +324,22 @@ GrainActivation::Step GrainActivation::step_for_idleness()
 
 GrainActivation::Step GrainActivation::wait_while_idle()
 {
-    Timer& timer = now_->idle;
-    std::int64_t due = now_->idle_since + type_.idle_timeout_ms;
-    bool const has_rung = timer.fired.load(std::memory_order_acquire);
-    if (has_rung && now_milliseconds(cell_) >= due) {
-        now_->reason = DeactivationReason::idle;
+    Timer& timer = incarnation_->idle;
+    std::int64_t due = incarnation_->idle_since + type_.idle_timeout_ms;
+    bool const has_fired = timer.fired.load(std::memory_order_acquire);
+    if (has_fired && now_milliseconds(cell_) >= due) {
+        incarnation_->reason = DeactivationReason::idle;
         return Step::sleep;
     }
-    if (host_.is_crowded() && may_hibernate()) {
-        due = std::min(due, now_->hibernates_at);
-        if (has_rung && now_milliseconds(cell_) >= due) {
-            now_->hibernates_at = now_milliseconds(cell_) + 1; // should something come between
+    if (host_.is_under_memory_pressure() && may_hibernate()) {
+        due = std::min(due, incarnation_->hibernates_at);
+        if (has_fired && now_milliseconds(cell_) >= due) {
+            incarnation_->hibernates_at =
+                now_milliseconds(cell_) + 1; // should something come between
             return Step::hibernate;
         }
     }
-    if (has_rung || timer.cell == nullptr || due < timer.due) {
+    if (has_fired || timer.cell == nullptr || due < timer.due) {
         disarm(timer);
         arm(timer, cell_, due);
     }

@@ -11,7 +11,7 @@ namespace janus::detail {
 namespace {
 
 // Any signal resumes it, and it then sees for itself how long it was idle.
-void end_of_idle_time(WheelEntry& timer) noexcept
+void on_idle_timeout(WheelEntry& timer) noexcept
 {
     auto const& self = static_cast<Hibernation const&>(timer);
     if (self.wheel != nullptr) {
@@ -34,47 +34,47 @@ bool is_unattached(ColdState const& cold_state)
 
 bool GrainActivation::may_hibernate() const
 {
-    return type_.hibernates && !route_ && !alarm_ && !commits_ && until_asleep_.empty() &&
-           !loading_.load(std::memory_order_acquire) && !now_->reminders_changed &&
-           now_->reminders.is_empty() && now_->unknown.is_empty() && now_->newer_revision == 0 &&
-           cell_.waiter->ready == nullptr && moment_in_receive() == Moment::at_rest &&
-           is_unattached(*cell_.cold_state);
+    return type_.hibernates && !route_ && !alarm_ && !commits_ && deactivation_listeners_.empty() &&
+           !loading_.load(std::memory_order_acquire) && !incarnation_->reminders_changed &&
+           incarnation_->reminders.is_empty() && incarnation_->unknown.is_empty() &&
+           incarnation_->newer_revision == 0 && cell_.waiter->ready == nullptr &&
+           moment_in_receive() == Moment::at_rest && is_unattached(*cell_.cold_state);
 }
 
 bool GrainActivation::hibernate()
 {
     auto kept = std::make_unique<Hibernation>();
     kept->generation = address_of(cell_).generation;
-    kept->action = &end_of_idle_time;
-    arm(*kept, cell_, now_->idle_since + type_.idle_timeout_ms);
+    kept->action = &on_idle_timeout;
+    arm(*kept, cell_, incarnation_->idle_since + type_.idle_timeout_ms);
     return host_.try_release(cell_, [&] {
         current().effects = nullptr;
         destroy_frames(cell_);
         kept->grain.reset(static_cast<Grain*>(std::exchange(cell_.body, nullptr)));
-        kept->grain->belong_to(nullptr);
-        kept->stored = std::move(now_->stored);
-        kept->etag = now_->etag;
-        kept->epoch = now_->epoch;
-        kept->stored_at = now_->stored_at;
-        kept->idle_since = now_->idle_since;
+        kept->grain->set_activation(nullptr);
+        kept->stored = std::move(incarnation_->stored);
+        kept->etag = incarnation_->etag;
+        kept->epoch = incarnation_->epoch;
+        kept->stored_at = incarnation_->stored_at;
+        kept->idle_since = incarnation_->idle_since;
         return std::move(kept);
     });
 }
 
 void GrainActivation::resume(std::unique_ptr<Hibernation> kept)
 {
-    now_ = std::make_unique<Incarnation>();
-    now_->stored = std::move(kept->stored);
-    now_->etag = kept->etag;
-    now_->epoch = kept->epoch;
-    now_->stored_at = kept->stored_at;
-    now_->idle_since = kept->idle_since;
+    incarnation_ = std::make_unique<Incarnation>();
+    incarnation_->stored = std::move(kept->stored);
+    incarnation_->etag = kept->etag;
+    incarnation_->epoch = kept->epoch;
+    incarnation_->stored_at = kept->stored_at;
+    incarnation_->idle_since = kept->idle_since;
     // The message that it is resumed for has yet to arrive.
-    now_->hibernates_at = now_milliseconds(cell_) + 1'000;
-    now_->untouched = true;
-    kept->grain->belong_to(this);
+    incarnation_->hibernates_at = now_milliseconds(cell_) + 1'000;
+    incarnation_->untouched = true;
+    kept->grain->set_activation(this);
     cell_.body = kept->grain.release();
-    now_->resumed_from = std::move(kept);
+    incarnation_->resumed_from = std::move(kept);
     // As after a turn, so that the first message too passes `before_wait`.
     cell_.next = cell_.root = cell_.body->run().release();
     static constinit Waiter first{nullptr, true};

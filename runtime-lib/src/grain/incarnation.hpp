@@ -49,9 +49,9 @@ struct GrainActivation::Incarnation final : Pooled, LiveState {
     std::exception_ptr failure;
     bool reminders_changed = false; // since the last write, also by on_activate
     bool save_wanted = false;
-    bool untouched = false;  // the message being handled changes nothing
-    bool is_held_up = false; // for want of a lease
-    bool sleep_wanted = false;
+    bool untouched = false;            // the message being handled changes nothing
+    bool is_waiting_for_lease = false; // for want of a lease
+    bool deactivation_requested = false;
     bool is_shutting_down = false;
     DeactivationReason reason = DeactivationReason::requested;
     bool took_message = false;

@@ -52,22 +52,22 @@ NameRecord& NameTable::add(GrainType const& type, NameArchive::Entry entry)
         new NameRecord{{}, &type, std::move(entry.key), entry.generation, entry.number};
     by_generation_.insert(name);
     by_identity_.insert(name);
-    fell_asleep(*name);
+    mark_inactive(*name);
     return *name;
 }
 
-void NameTable::fell_asleep(NameRecord& name)
+void NameTable::mark_inactive(NameRecord& name)
 {
-    if (asleep_.size() >= limit_) {
-        archive_sleepers();
+    if (inactive_.size() >= limit_) {
+        archive_inactive();
     }
-    asleep_.insert(&name);
+    inactive_.insert(&name);
 }
 
-void NameTable::archive_sleepers()
+void NameTable::archive_inactive()
 {
     std::vector<NameArchive::Entry> entries;
-    for (NameRecord const* const name : asleep_) {
+    for (NameRecord const* const name : inactive_) {
         entries.push_back(
             {name->generation, name->number, std::string(name->type->name), name->key});
         if (std::ranges::count(archived_types_, name->type) == 0) {
@@ -78,8 +78,8 @@ void NameTable::archive_sleepers()
         limit_ *= 2;
         return;
     }
-    limit_ = most_asleep;
-    for (NameRecord* const name : std::exchange(asleep_, {})) {
+    limit_ = max_inactive;
+    for (NameRecord* const name : std::exchange(inactive_, {})) {
         by_generation_.erase(name);
         by_identity_.erase(name);
         delete name;

@@ -25,7 +25,7 @@ struct NameRecord : Pooled {
 class NameTable {
 public:
     static constexpr std::uint32_t shards = 64;
-    static constexpr std::size_t most_asleep = 256;
+    static constexpr std::size_t max_inactive = 256;
 
     static std::uint32_t shard_of(GrainType const& type, std::string_view key) noexcept;
     static std::uint32_t shard_of(std::uint32_t generation) noexcept
@@ -43,9 +43,9 @@ public:
     // A new one if there is none. Panics if the generations are used up.
     NameRecord& find(GrainType const& type, std::string key);
     NameRecord& find(std::uint32_t generation);
-    void woke_up(NameRecord& name) { asleep_.erase(&name); }
+    void mark_active(NameRecord& name) { inactive_.erase(&name); }
     // Records of other grains that sleep may be gone afterwards.
-    void fell_asleep(NameRecord& name);
+    void mark_inactive(NameRecord& name);
     // Those in memory, in an order that is the same in every run.
     auto const& records() const { return by_generation_; }
 
@@ -77,15 +77,15 @@ private:
     };
 
     NameRecord& add(GrainType const& type, NameArchive::Entry entry);
-    void archive_sleepers();
+    void archive_inactive();
 
     NameArchive& archive_;
     std::uint32_t next_generation_;
     std::vector<GrainType const*> archived_types_;
-    std::size_t limit_ = most_asleep; // more while the archive has no room
+    std::size_t limit_ = max_inactive; // more while the archive has no room
     boost::unordered_flat_set<NameRecord*, ByGeneration, ByGeneration> by_generation_; // owns them
     boost::unordered_flat_set<NameRecord*, ByIdentity, ByIdentity> by_identity_;
-    boost::unordered_flat_set<NameRecord*, ByGeneration, ByGeneration> asleep_;
+    boost::unordered_flat_set<NameRecord*, ByGeneration, ByGeneration> inactive_;
 };
 
 } // namespace janus::detail

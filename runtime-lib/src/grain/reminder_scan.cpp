@@ -60,7 +60,7 @@ private:
         } catch (StoreError const& error) {
             // A program that cannot open its store usually ends at once, with its own message.
             if (std::exchange(has_failed_to_open_, true)) {
-                host_.store_trouble().begin("the scan for reminders", {error.what()});
+                host_.outage_log().begin("the scan for reminders", {error.what()});
             }
             return nullptr;
         }
@@ -96,7 +96,7 @@ private:
     // A row under a former name (`@was`) counts until the grain is stored under its present name.
     static Task<bool> is_state_of(Store& store, StoreKey const& row, GrainType const& type)
     {
-        if (std::ranges::count(type.older_names, row.type) == 0) {
+        if (std::ranges::count(type.former_names, row.type) == 0) {
             co_return row.type == type.name;
         }
         auto locating = call_store<LoadResult>([&](auto done) {

@@ -51,11 +51,11 @@ public:
             if (!has_stop_deadline(&cell)) {
                 begin_stop_grace(cell, deadline_);
             }
-            grain.tell_when_asleep(address_of(cell),
-                                   make_call([round = shared_from_this()](Cell&) {}));
-        } else if (!grain.is_awake() && has_message(cell)) {
+            grain.notify_when_inactive(address_of(cell),
+                                       make_call([round = shared_from_this()](Cell&) {}));
+        } else if (!grain.is_active() && has_message(cell)) {
             // The grain belongs to this round. If it lives on another node, its messages go there.
-            grain.tell_when_awake(address_of(cell), shared_from_this());
+            grain.notify_when_active(address_of(cell), shared_from_this());
         } else if (grain.route() != nullptr && grain.route()->expects_messages()) {
             result_->expects_messages = true;
         }

@@ -9,9 +9,9 @@
 
 namespace janus::detail {
 
-template <class Answer> class StoreCall final : public BlockingJob {
+template <class Outcome> class StoreCall final : public BlockingJob {
 public:
-    using Call = std::function<void(std::function<void(Answer)>)>;
+    using Call = std::function<void(std::function<void(Outcome)>)>;
 
     explicit StoreCall(Call call) : call_(std::move(call)) {}
 
@@ -19,13 +19,13 @@ public:
     void run() noexcept override { start(nullptr); }
     void start(std::shared_ptr<BlockingJob> const& self) override
     {
-        call_([this, self](Answer found) {
+        call_([this, self](Outcome found) {
             answer = std::move(found);
             finish();
         });
     }
 
-    Answer answer;
+    Outcome answer;
 
 private:
     Call const call_;
@@ -33,9 +33,9 @@ private:
 
 /// Runs `call(done)`, which must pass `done` to one method of the store, and yields what the store
 /// reports. Throws Cancelled if the waiting task is cancelled first.
-template <class Answer> Task<Answer> call_store(typename StoreCall<Answer>::Call call)
+template <class Outcome> Task<Outcome> call_store(typename StoreCall<Outcome>::Call call)
 {
-    auto const job = std::make_shared<StoreCall<Answer>>(std::move(call));
+    auto const job = std::make_shared<StoreCall<Outcome>>(std::move(call));
     BlockingWait waiting(job);
     co_await waiting;
     co_return std::move(job->answer);

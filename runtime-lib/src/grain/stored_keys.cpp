@@ -19,7 +19,7 @@ std::vector<std::string> stored_names(std::string_view name)
     std::vector<std::string> names{std::string(name)};
     for (GrainType const* const type : program_grain_types()) {
         if (type->name == name) {
-            names.insert(names.end(), type->older_names.begin(), type->older_names.end());
+            names.insert(names.end(), type->former_names.begin(), type->former_names.end());
         }
     }
     return names;
@@ -60,7 +60,7 @@ struct Query {
     bool (*fits)(std::string_view);
 
     std::set<std::string> keys = {};
-    std::optional<StoreFault> fault = {};
+    std::optional<StoreFailure> failure = {};
 };
 
 // A grain that was erased under a later name has left its older row behind.
@@ -72,9 +72,9 @@ Task<bool> is_superseded(Query& query, std::size_t name, std::string key)
         });
         LoadResult const found = co_await reading;
         if (found.status != StoreStatus::done) {
-            query.fault = found.fault;
+            query.failure = found.failure;
         }
-        if (query.fault || found.row.etag != 0) {
+        if (query.failure || found.row.etag != 0) {
             co_return !found.row.has_state;
         }
     }
@@ -86,16 +86,16 @@ Task<> add_keys(Query& query, std::size_t name)
 {
     constexpr std::size_t page = 128;
     StoreKey from{query.names[name], query.after + '\0'};
-    for (bool has_more = true; has_more && !query.fault;) {
+    for (bool has_more = true; has_more && !query.failure;) {
         auto listing =
             call_store<ListResult>([&](auto done) { query.store.list(from, page, done); });
         ListResult const found = co_await listing;
         if (found.status != StoreStatus::done) {
-            query.fault = found.fault;
+            query.failure = found.failure;
         }
         for (StoreKey const& one : found.keys) {
             bool const is_full = query.keys.size() == query.limit;
-            if (one.type != from.type || query.fault ||
+            if (one.type != from.type || query.failure ||
                 (is_full && one.key > *query.keys.rbegin())) {
                 co_return;
             }
@@ -126,8 +126,8 @@ Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string af
         auto adding = add_keys(query, name);
         co_await adding;
     }
-    if (query.fault) {
-        host.store_trouble().begin(type.to_std() + ".all", *query.fault);
+    if (query.failure) {
+        host.outage_log().begin(type.to_std() + ".all", *query.failure);
         co_return AskError{AskError::StorageFailed{false}};
     }
     List<Bytes> keys;

@@ -35,11 +35,11 @@ void StoredState::adopt(LiveState& state, std::string loaded)
 {
     snapshot_ = std::move(loaded);
     checksum_ = 0;
-    rest(state, Moment::at_rest);
+    advance_baseline(state, Moment::at_rest);
 }
 
 // The state is what is stored.
-void StoredState::rest(LiveState& state, Moment moment)
+void StoredState::advance_baseline(LiveState& state, Moment moment)
 {
     if (moment != Moment::at_rest || snapshot_.size() < large_value) {
         return;
@@ -62,7 +62,7 @@ bool StoredState::has_changed(LiveState& state, Moment moment)
         next_ = std::move(next);
         return true;
     }
-    rest(state, moment);
+    advance_baseline(state, moment);
     return false;
 }
 
@@ -90,7 +90,7 @@ void StoredState::write(LiveState& state, Moment moment, StoreWrite& write)
         write.bytes = snapshot_;
     }
     write.checksum = checksum_ = checksum_of(write.bytes, write.appends ? checksum_ : 0);
-    rest(state, moment);
+    advance_baseline(state, moment);
 }
 
 std::string const& StoredState::rewind()

@@ -48,7 +48,7 @@ private:
         bool is_open = false; // that is so
     };
 
-    void rest(LiveState& state, Moment moment);
+    void advance_baseline(LiveState& state, Moment moment);
     bool may_append(std::size_t size) const;
 
     std::string snapshot_;

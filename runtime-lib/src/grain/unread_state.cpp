@@ -22,7 +22,7 @@ using Types = std::vector<GrainType const*>;
 
 bool has_name(GrainType const& type, std::string_view name)
 {
-    auto const& older = type.older_names;
+    auto const& older = type.former_names;
     return type.name == name || std::find(older.begin(), older.end(), name) != older.end();
 }
 
@@ -39,7 +39,7 @@ std::string_view written_name(std::string_view name)
 }
 
 // How many letters at the beginning and at the end are the same.
-std::size_t likeness(std::string_view left, std::string_view right)
+std::size_t similarity(std::string_view left, std::string_view right)
 {
     auto const begin = std::mismatch(left.begin(), left.end(), right.begin(), right.end()).first;
     auto const end = std::mismatch(left.rbegin(), left.rend(), right.rbegin(), right.rend()).first;
@@ -68,7 +68,7 @@ GrainType const* renamed(StoredType const& stored, std::vector<StoredType> const
             (is_used && !is_moved)) {
             continue;
         }
-        std::tuple const rank(is_moved, likeness(type->name, stored.name));
+        std::tuple const rank(is_moved, similarity(type->name, stored.name));
         if (best == nullptr || rank > best_rank) {
             best = type;
             best_rank = rank;
@@ -80,7 +80,7 @@ GrainType const* renamed(StoredType const& stored, std::vector<StoredType> const
     return is_only_one ? best : nullptr;
 }
 
-std::string remedy_for(StoredType const& stored, GrainType const* now)
+std::string hint_for(StoredType const& stored, GrainType const* now)
 {
     std::string const name(written_name(stored.name));
     if (now == nullptr) {
@@ -104,18 +104,18 @@ std::string shown_key(std::string const& key)
 }
 
 // Empty if the program finds what is stored.
-std::string complaint(StoredType const& stored, std::vector<StoredType> const& all,
-                      Types const& types)
+std::string warning_for(StoredType const& stored, std::vector<StoredType> const& all,
+                        Types const& types)
 {
     std::string const what = "the store has grains of type '" + stored.name + '\'';
     auto const known = std::find_if(types.begin(), types.end(), [&](GrainType const* type) {
         return has_name(*type, stored.name);
     });
     if (known == types.end()) {
-        return stored.is_of_other_users
+        return stored.is_known_to_other_programs
                    ? std::string()
                    : what + ", which this program does not know: their state is not read. " +
-                         remedy_for(stored, renamed(stored, all, types));
+                         hint_for(stored, renamed(stored, all, types));
     }
     auto const key =
         std::find_if(stored.keys.begin(), stored.keys.end(),
@@ -135,12 +135,12 @@ void warn_of_unread_state(Log& log, Store& store, std::string const& program)
     StoreUser user{program, {}};
     for (GrainType const* const type : types) {
         user.types.emplace_back(type->name);
-        user.types.insert(user.types.end(), type->older_names.begin(), type->older_names.end());
+        user.types.insert(user.types.end(), type->former_names.begin(), type->former_names.end());
     }
     std::vector<StoredType> stored = store.types(user);
     std::erase_if(stored, [](StoredType const& type) { return type.name == schema_type; });
     for (StoredType const& type : stored) {
-        if (std::string const line = complaint(type, stored, types); !line.empty()) {
+        if (std::string const line = warning_for(type, stored, types); !line.empty()) {
             log.write(LogLevel::warning, line);
         }
     }

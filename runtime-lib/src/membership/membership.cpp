@@ -122,7 +122,7 @@ void Membership::exchange()
     if (is_exchanging_ || (has_failed_ && !is_due)) {
         return;
     }
-    TableRequest request{.beats = self_, .version = version_, .timeline = timeline_};
+    TableRequest request{.heartbeat_node = self_, .version = version_, .timeline = timeline_};
     bool const is_behind = stored_.view != membership_.view;
     if (!is_behind && contact_ != Probes::never && recovered_ == timeline_) {
         propose(request);
@@ -158,14 +158,14 @@ void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t 
     if (!found) {
         listener_.cannot_join("its table of members is damaged, or was written by a newer Janus\n"
                               "Build the program with the Janus of the other nodes.");
-        result.fault = "the table of members cannot be read";
+        result.failure = "the table of members cannot be read";
     }
-    if (std::exchange(has_failed_, !result.fault.empty()) && !has_failed_) {
+    if (std::exchange(has_failed_, !result.failure.empty()) && !has_failed_) {
         log_once(LogLevel::warning, "the store answers again");
     }
     if (has_failed_) {
         peers_.runtime().metrics.store_errors.increment("members");
-        return log_once(LogLevel::error, "no heartbeat: " + result.fault);
+        return log_once(LogLevel::error, "no heartbeat: " + result.failure);
     }
     if (contact_ == Probes::never && !result.warning.empty()) {
         log_once(LogLevel::warning, result.warning);

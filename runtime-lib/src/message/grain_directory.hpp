@@ -72,7 +72,7 @@ public:
     virtual GrainName name_of(std::uint32_t generation) = 0;
     virtual void tell(Address grain, GrainControl note) = 0;
     // Delivers a message that was transferred from the grain's mailbox on its former host.
-    virtual void inherit(Address grain, OwnedEnvelope message) = 0;
+    virtual void accept_transferred(Address grain, OwnedEnvelope message) = 0;
 
 protected:
     ~GrainDirectory() = default;

@@ -40,7 +40,7 @@ char const* migration_error(Placement& placement, Address grain, Member const* t
     auto const types = program_grain_types();
     GrainType const& type =
         **std::ranges::find(types, placement.host.name_of(grain.generation).type, &GrainType::name);
-    return !type.can_move                        ? "cannot_move"
+    return !type.can_migrate                     ? "cannot_move"
            : target->revision_of(type.name) == 0 ? "not_capable"
            : target->is_draining                 ? "busy"
                                                  : nullptr;

@@ -264,7 +264,7 @@ void Peer::deliver(Envelope* envelope)
         import_callers(*request, received_.head.callers, references_);
     }
     if (received_.head.delay == MessageHead::overdue && received_.to.is_grain()) {
-        cell().runtime->grains->inherit(received_.to, OwnedEnvelope(envelope));
+        cell().runtime->grains->accept_transferred(received_.to, OwnedEnvelope(envelope));
     } else if (request != nullptr) {
         post_request(received_.to, envelope, *request);
     } else if (std::int64_t const delay = std::min(received_.head.delay, std::int64_t{1} << 42);

@@ -11,7 +11,7 @@ namespace {
 bool can_migrate_transparently(GrainActivation const& grain)
 {
     ColdState const& cold_state = *grain.cell().cold_state;
-    return grain.type().can_move && !(grain.is_awake() && grain.type().has_transient) &&
+    return grain.type().can_migrate && !(grain.is_active() && grain.type().has_transient) &&
            cold_state.watching.empty() && cold_state.links.empty() && !cold_state.loose_tasks;
 }
 
@@ -87,7 +87,7 @@ void Balancer::handle_command(ClusterSettings const& settings)
         target == placement_.lease.holder()) {
         Address const grain = placement_.host.find(type.view(), std::string(key.view()), {});
         post_to_route(grain, [to = target](Route& route) {
-            if (route.grain().type().can_move) {
+            if (route.grain().type().can_migrate) {
                 route.take({.kind = GrainControl::move, .node = to});
             }
         });

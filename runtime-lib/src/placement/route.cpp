@@ -141,7 +141,7 @@ bool Route::try_release()
     return true;
 }
 
-void Route::take(GrainControl const& note)
+void Route::on_control(GrainControl const& note)
 {
     SubscriptionId const subscription{note.from, note.subscription};
     bool const is_ours = subscription_ && subscription_->subscription == subscription;
@@ -289,9 +289,10 @@ void Route::found(LoadResult result)
 void Route::store_failed(LoadResult const& result)
 {
     context_.runtime.metrics.store_errors.increment("lookup");
-    context_.placement.host.store_trouble().begin(grain().text(), result.fault);
+    context_.placement.host.outage_log().begin(grain().text(), result.failure);
     auto const membership = context_.placement.membership();
-    if (result.fault.of_row || context_.now() - used_ > membership->settings.grace_period) {
+    if (result.failure.is_row_specific ||
+        context_.now() - used_ > membership->settings.grace_period) {
         return refuse(AskError{AskError::StorageFailed{false}});
     }
     redirect_pending_subscribers(0);

@@ -27,8 +27,8 @@ public:
     bool must_leave() override { return hosting_->must_leave(); }
     Option<String> destination() const override;
     RecentReceivers& receivers() override { return receivers_; }
-    void take(GrainControl const& note) override;
-    void inherit(OwnedEnvelope message) override;
+    void on_control(GrainControl const& note) override;
+    void accept_transferred(OwnedEnvelope message) override;
     void ended(ExitReason const& reason) override;
 
     // Answers with the host, once the moves asked for so far are over.

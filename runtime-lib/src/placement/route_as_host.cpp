@@ -77,7 +77,7 @@ void Route::handle_command(GrainControl const& command)
     case GrainControl::overdue:
         return grain().note_overdue_row();
     case GrainControl::deactivate:
-        return grain().request_sleep(DeactivationReason::requested);
+        return grain().request_deactivation(DeactivationReason::requested);
     case GrainControl::stop:
         return request_stop(address_of(context_.cell), {});
     case GrainControl::kill:
@@ -126,7 +126,7 @@ void Route::on_transfer_message(GrainControl const& note)
     }
 }
 
-void Route::inherit(OwnedEnvelope message)
+void Route::accept_transferred(OwnedEnvelope message)
 {
     if (incoming_transfer_) {
         incoming_transfer_->add(std::move(message));

@@ -34,7 +34,7 @@ public:
         std::uint32_t cursor = 0;
         for (Address const grain : world_.member(from).placement().hosted(cursor, 100)) {
             post_to_route(grain, [target = world_.peers(any_node()).self()](Route& route) {
-                if (route.grain().type().can_move) {
+                if (route.grain().type().can_migrate) {
                     route.begin({target, "requested"});
                 }
             });

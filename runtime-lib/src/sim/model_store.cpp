@@ -53,7 +53,7 @@ public:
 
     void read(StoreKey key, Loaded done) override
     {
-        is_cut() ? done({.row = {}, .fault = {no_response}}) : store_->read(key, done);
+        is_cut() ? done({.row = {}, .failure = {no_response}}) : store_->read(key, done);
     }
     void locate(StoreKey key, Loaded done) override { read(key, done); }
     void load(StoreKey key, Loaded done) override
@@ -62,16 +62,16 @@ public:
     }
     void list(StoreKey from, std::size_t limit, Listed done) override
     {
-        is_cut() ? done({.fault = {no_response}}) : store_->list(from, limit, done);
+        is_cut() ? done({.failure = {no_response}}) : store_->list(from, limit, done);
     }
     void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override
     {
-        is_cut() ? done({.fault = {no_response}}) : store_->due(from, until, limit, done);
+        is_cut() ? done({.failure = {no_response}}) : store_->due(from, until, limit, done);
     }
     void commit(StoreWrite write, Committed done) override
     {
         if (is_cut()) {
-            return done({.fault = {no_response}});
+            return done({.failure = {no_response}});
         }
         store_->commit(write, [&](CommitResult result) {
             if (result.status == StoreStatus::done && !write.restores) {
@@ -164,8 +164,8 @@ void ModelStore::check_chain(StoreWrite const& write, NodeId writer)
 
 TableResult ModelStore::run(TableRequest const& request)
 {
-    auto& [own, last_heartbeat] = heartbeats_[request.beats];
-    own = {request.beats, own.counter + 1, 0, false, request.report};
+    auto& [own, last_heartbeat] = heartbeats_[request.heartbeat_node];
+    own = {request.heartbeat_node, own.counter + 1, 0, false, request.report};
     last_heartbeat = timeline_.now();
     auto const silent = heartbeats_.find(request.silent);
     bool const replaces =

@@ -26,7 +26,7 @@ void BatchingStore::claim(StoreClaim claim, Loaded done)
              .write = {.key = std::move(claim.key), .epoch = claim.epoch},
              .from = claim.from,
              .to = claim.to != 0 ? claim.to : owner(),
-             .spares_living = claim.spares_living,
+             .only_if_owner_dead = claim.only_if_owner_dead,
              .loaded = std::move(done)});
 }
 
@@ -110,10 +110,11 @@ void BatchingStore::report(Requests requests) const
     WakeBatch const together;
     for (Request& request : requests) {
         if (request.commit_result.status == StoreStatus::conflict) {
-            request.commit_result.fault = {"store '" + name_ +
-                                               "': somebody else has written a grain that is awake "
-                                               "here, or the store has lost writes.",
-                                           true};
+            request.commit_result.failure = {
+                "store '" + name_ +
+                    "': somebody else has written a grain that is awake "
+                    "here, or the store has lost writes.",
+                true};
         }
         if (request.loaded) {
             request.loaded(std::move(request.load_result));
@@ -125,15 +126,15 @@ void BatchingStore::report(Requests requests) const
     }
 }
 
-void BatchingStore::fail(Requests requests, StoreFault const& fault, bool is_open)
+void BatchingStore::fail(Requests requests, StoreFailure const& failure, bool is_outcome_unknown)
 {
     for (Request& request : requests) {
-        request.list_result = ListResult{StoreStatus::unavailable, {}, fault};
-        bool const may_own = is_open && request.call == Call::claim;
+        request.list_result = ListResult{StoreStatus::unavailable, {}, failure};
+        bool const may_own = is_outcome_unknown && request.call == Call::claim;
         request.load_result =
-            LoadResult{may_own ? StoreStatus::unknown : StoreStatus::unavailable, {}, 0, fault};
-        request.commit_result =
-            CommitResult{is_open ? StoreStatus::unknown : StoreStatus::unavailable, 0, fault};
+            LoadResult{may_own ? StoreStatus::unknown : StoreStatus::unavailable, {}, 0, failure};
+        request.commit_result = CommitResult{
+            is_outcome_unknown ? StoreStatus::unknown : StoreStatus::unavailable, 0, failure};
     }
 }
 

@@ -34,7 +34,7 @@ public:
         StoreWrite write;       // all have its key; `claim` its epoch, `due` its reminder too
         std::uint64_t from = 0; // of `due`; of `claim`, as are the next two
         std::uint64_t to = 0;
-        bool spares_living = false;
+        bool only_if_owner_dead = false;
         std::uint64_t limit = 0;
         Loaded loaded = {};
         Committed committed = {};
@@ -58,8 +58,8 @@ protected:
     void stop() { thread_.reset(); }
 
     std::string const& name() const { return name_; }
-    // `is_open`: writes may have happened all the same.
-    static void fail(Requests requests, StoreFault const& fault, bool is_open);
+    // `is_outcome_unknown`: writes may have happened all the same.
+    static void fail(Requests requests, StoreFailure const& failure, bool is_outcome_unknown);
 
 private:
     static constexpr std::size_t max_batch = 256;

@@ -16,19 +16,19 @@ public:
 
     void load(StoreKey key, Loaded done) override
     {
-        perhaps_late([=, this] { store_->load(key, done); });
+        maybe_delay([=, this] { store_->load(key, done); });
     }
 
     // The row may have changed by the time the answer comes.
     void locate(StoreKey key, Loaded done) override
     {
         store_->locate(std::move(key),
-                       [=, this](LoadResult found) { perhaps_late([=] { done(found); }); });
+                       [=, this](LoadResult found) { maybe_delay([=] { done(found); }); });
     }
 
     void claim(StoreClaim claim, Loaded done) override
     {
-        perhaps_late([=, this] {
+        maybe_delay([=, this] {
             bool const is_unknown = faults_.should_inject(Faults::Site::outcome_unknown);
             store_->claim(claim, [=](LoadResult found) {
                 done(is_unknown ? LoadResult{StoreStatus::unknown, {}} : std::move(found));
@@ -39,7 +39,7 @@ public:
     void commit(StoreWrite write, Committed done) override
     {
         ++late_commits_;
-        perhaps_late([=, this] {
+        maybe_delay([=, this] {
             --late_commits_;
             commit_now(write, done);
         });
@@ -54,7 +54,7 @@ public:
     }
 
 private:
-    void perhaps_late(std::function<void()> call)
+    void maybe_delay(std::function<void()> call)
     {
         faults_.should_inject(Faults::Site::commit_is_late) ? faults_.later(std::move(call))
                                                             : call();

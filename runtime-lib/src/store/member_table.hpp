@@ -12,8 +12,8 @@ namespace janus::detail {
 
 // One transaction, in this order.
 struct TableRequest {
-    std::uint64_t beats = 0; // the node whose counter rises; 0 is none
-    std::string report = {}; // what it says of itself
+    std::uint64_t heartbeat_node = 0; // the node whose counter rises; 0 is none
+    std::string report = {};          // what it says of itself
 
     // Unless this is empty it replaces the document, if that still has this version
     std::string document = {};
@@ -29,7 +29,7 @@ struct TableRequest {
 
     TableRequest on_timeline(std::uint64_t present) const
     {
-        return timeline == 0 || timeline == present ? *this : TableRequest{beats, report};
+        return timeline == 0 || timeline == present ? *this : TableRequest{heartbeat_node, report};
     }
 };
 
@@ -43,7 +43,7 @@ struct Heartbeat {
 
 // The table afterwards.
 struct TableResult {
-    std::string fault = {}; // unless empty: the cause and the remedy; it may have been written
+    std::string failure = {}; // unless empty: the cause and the remedy; it may have been written
     bool was_replaced = false;
     std::uint64_t version = 0;
     std::string document = {};

@@ -39,7 +39,7 @@ std::optional<StoreWrite> RecentWrites::Row::missing_in(StoreRow now) const
 
 RecentWrites::Row& RecentWrites::touch(StoreKey const& key, std::size_t bytes)
 {
-    if (bytes_ > 2 * largest_write) {
+    if (bytes_ > 2 * max_write_bytes) {
         age();
     }
     bytes_ += bytes + sizeof(StoreWrite) + key.key.size();
@@ -50,10 +50,10 @@ RecentWrites::Row& RecentWrites::touch(StoreKey const& key, std::size_t bytes)
         for (StoreWrite const& write : row.writes) {
             size += write.bytes.size() + sizeof(StoreWrite);
         }
-        if (auto& writes = row.writes; size > largest_write) {
+        if (auto& writes = row.writes; size > max_write_bytes) {
             writes.erase(writes.begin(), writes.begin() + (std::ssize(writes) + 1) / 2);
         }
-        bytes_ += std::min(size, largest_write);
+        bytes_ += std::min(size, max_write_bytes);
         return row;
     }
     return young_[key];
@@ -61,7 +61,7 @@ RecentWrites::Row& RecentWrites::touch(StoreKey const& key, std::size_t bytes)
 
 void RecentWrites::written(StoreWrite write, std::uint64_t owner)
 {
-    bool const is_kept = write.bytes.size() <= largest_write;
+    bool const is_kept = write.bytes.size() <= max_write_bytes;
     Row& row = touch(write.key, is_kept ? write.bytes.size() : 0);
     row.owner = owner;
     row.epoch = write.epoch;
@@ -79,13 +79,13 @@ void RecentWrites::found(StoreKey const& key, StoreRow const& row)
     Row& known = touch(key, 0);
     known.owner = row.owner;
     known.epoch = row.epoch;
-    if (row.etag > known.etag && row.bytes.size() <= largest_write) {
+    if (row.etag > known.etag && row.bytes.size() <= max_write_bytes) {
         return written(write_leading_to(key, row), row.owner);
     }
     known.etag = std::max(known.etag, row.etag);
 }
 
-void RecentWrites::let_go(StoreKey const& key)
+void RecentWrites::mark_released(StoreKey const& key)
 {
     for (Generation* const rows : {&young_, &old_}) {
         if (auto const known = rows->find(key); known != rows->end()) {

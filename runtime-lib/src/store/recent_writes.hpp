@@ -24,11 +24,11 @@ public:
         std::optional<StoreWrite> missing_in(StoreRow now) const;
     };
     using Rows = std::map<StoreKey, Row>;
-    static constexpr std::size_t largest_write = std::size_t{16} << 20;
+    static constexpr std::size_t max_write_bytes = std::size_t{16} << 20;
 
     void written(StoreWrite write, std::uint64_t owner);
     void found(StoreKey const& key, StoreRow const& row);
-    void let_go(StoreKey const& key);
+    void mark_released(StoreKey const& key);
     // Call once a minute.
     void age();
     Rows all() const;

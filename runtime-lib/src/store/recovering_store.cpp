@@ -29,21 +29,21 @@ bool RecoveringStore::refuses(Access needed, Loaded const& done) const
 {
     bool const is_refused = access_ < needed;
     if (is_refused) {
-        done({.row = {}, .fault = {recovering}});
+        done({.row = {}, .failure = {recovering}});
     }
     return is_refused;
 }
 
 // The former owner of a grain may be gone, and its last writes with it.
-Store::Loaded RecoveringStore::noting(StoreKey const& key, Loaded done)
+Store::Loaded RecoveringStore::with_recording(StoreKey const& key, Loaded done)
 {
-    if (!keeps_) {
+    if (!is_recording_) {
         return done;
     }
     return [this, key, done = std::move(done)](LoadResult found) {
         if (found.status == StoreStatus::done) {
             LockGuard const guard(lock_);
-            found.row.owner == owner() ? recent_.found(key, found.row) : recent_.let_go(key);
+            found.row.owner == owner() ? recent_.found(key, found.row) : recent_.mark_released(key);
         }
         done(std::move(found));
     };
@@ -52,30 +52,30 @@ Store::Loaded RecoveringStore::noting(StoreKey const& key, Loaded done)
 void RecoveringStore::read(StoreKey key, Loaded done)
 {
     if (!refuses(Access::own_rows, done)) {
-        store_->read(key, noting(key, std::move(done)));
+        store_->read(key, with_recording(key, std::move(done)));
     }
 }
 
 void RecoveringStore::locate(StoreKey key, Loaded done)
 {
     if (!refuses(Access::all, done)) {
-        store_->locate(key, noting(key, std::move(done)));
+        store_->locate(key, with_recording(key, std::move(done)));
     }
 }
 
 void RecoveringStore::claim(StoreClaim claim, Loaded done)
 {
     if (!refuses(Access::all, done)) {
-        store_->claim(claim, noting(claim.key, std::move(done)));
+        store_->claim(claim, with_recording(claim.key, std::move(done)));
     }
 }
 
 void RecoveringStore::commit(StoreWrite write, Committed done)
 {
     if (access_ == Access::none) {
-        return done({.fault = {recovering}});
+        return done({.failure = {recovering}});
     }
-    if (keeps_) {
+    if (is_recording_) {
         done = [this, write, writer = owner(),
                 done = std::move(done)](CommitResult result) mutable {
             if (result.status == StoreStatus::done) {
@@ -92,7 +92,7 @@ void RecoveringStore::release(StoreKey key)
 {
     {
         LockGuard const guard(lock_);
-        recent_.let_go(key);
+        recent_.mark_released(key);
     }
     if (access_ == Access::all) {
         store_->release(std::move(key));
@@ -101,7 +101,7 @@ void RecoveringStore::release(StoreKey key)
 
 void RecoveringStore::stay_on(std::uint64_t timeline)
 {
-    keeps_ = true;
+    is_recording_ = true;
     store_->stay_on(timeline);
 }
 
@@ -140,7 +140,7 @@ void RecoveringStore::recover_row(StoreKey const& key, RecentWrites::Row row,
 {
     store_->read(key, [this, row = std::move(row), progress](LoadResult found) {
         if (found.status != StoreStatus::done) {
-            progress->has_failed |= !found.fault.of_row;
+            progress->has_failed |= !found.failure.is_row_specific;
             return;
         }
         std::optional<StoreWrite> missing = row.missing_in(found.row);
@@ -153,7 +153,7 @@ void RecoveringStore::recover_row(StoreKey const& key, RecentWrites::Row row,
                 progress->restored += result.status == StoreStatus::done ? 1 : 0;
                 // In a conflict another node has restored more.
                 progress->has_failed |=
-                    result.status > StoreStatus::conflict && !result.fault.of_row;
+                    result.status > StoreStatus::conflict && !result.failure.is_row_specific;
             });
         }
     });

@@ -44,12 +44,12 @@ private:
     struct Progress;
 
     bool refuses(Access needed, Loaded const& done) const;
-    Loaded noting(StoreKey const& key, Loaded done);
+    Loaded with_recording(StoreKey const& key, Loaded done);
     void recover_row(StoreKey const& key, RecentWrites::Row row,
                      std::shared_ptr<Progress> const& progress);
 
     std::atomic<Access> access_{Access::all};
-    std::atomic<bool> keeps_{false};
+    std::atomic<bool> is_recording_{false};
     Lock lock_;
     RecentWrites recent_;
 };

@@ -19,7 +19,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::size_t most_lines = 1'000; // of unsupervised actors
+constexpr std::size_t max_unsupervised_lines = 1'000; // of unsupervised actors
 
 std::string_view state_of(Phase phase)
 {
@@ -80,7 +80,7 @@ private:
 
     void children(SupervisionTable const& table, std::size_t depth)
     {
-        for (SupervisionTable::Shown const& child : table.shown()) {
+        for (SupervisionTable::ChildView const& child : table.views()) {
             ChildStatus const& status = child.status;
             text_.append(4 * depth, ' ');
             text_ += child.inner == nullptr ? "" : "supervisor ";
@@ -142,8 +142,8 @@ private:
         });
         std::size_t lines = 0;
         for (auto const& [number, cell] : found) {
-            if (++lines > most_lines) {
-                text_ += fmt::format("and {} more\n", found.size() - most_lines);
+            if (++lines > max_unsupervised_lines) {
+                text_ += fmt::format("and {} more\n", found.size() - max_unsupervised_lines);
                 return;
             }
             bool const is_grain = cell->owner.load(std::memory_order_relaxed) == Owner::grain;

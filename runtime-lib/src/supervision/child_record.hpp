@@ -59,7 +59,7 @@ struct ChildRecord {
 
     bool is_alive() const { return state != State::down; }
     // A transient one that ended normally: only a restart of its group brings it back.
-    bool rests() const
+    bool is_dormant() const
     {
         return ended && !stop_ordered && !is_member &&
                spec.restart_policy() == Restart::transient && last_exit.is_some() &&

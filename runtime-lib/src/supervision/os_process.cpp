@@ -182,8 +182,8 @@ Behaviour OsProcessActor::run(Mailbox<OneOf<OsProcess, OsEvent>>& inbox)
 {
     for (;;) {
         OneOf<OsProcess, OsEvent> message = co_await inbox.receive();
-        if (auto* const order = get_if<OsProcess>(&message.value)) {
-            handle(*order);
+        if (auto* const command = get_if<OsProcess>(&message.value)) {
+            handle(*command);
         } else if (!handle(as<OsEvent>(message))) {
             co_return;
         }

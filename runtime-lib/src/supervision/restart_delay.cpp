@@ -6,7 +6,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::int64_t shortest_reset = 10'000;
+constexpr std::int64_t min_reset_ms = 10'000;
 
 // Evenly in [0, 1).
 double fraction(Random& random)
@@ -34,7 +34,7 @@ std::int64_t restart_delay(Backoff const& backoff, std::int64_t n, Random& rando
 std::int64_t reset_after(Backoff const& backoff, std::int64_t last_delay)
 {
     std::int64_t const given = backoff.reset_after().millis();
-    return given > 0 ? given : std::max(shortest_reset, 2 * last_delay);
+    return given > 0 ? given : std::max(min_reset_ms, 2 * last_delay);
 }
 
 } // namespace janus::detail

@@ -18,10 +18,10 @@ void SupervisionTable::remove(ChildOrder order)
     entries_.erase(order);
 }
 
-void SupervisionTable::describe(ChildOrder order, Nature nature)
+void SupervisionTable::describe(ChildOrder order, Descriptor descriptor)
 {
     LockGuard guard(lock_);
-    entries_[order].nature = std::move(nature);
+    entries_[order].descriptor = std::move(descriptor);
 }
 
 void SupervisionTable::clear()
@@ -49,11 +49,11 @@ Address SupervisionTable::find(String const& id, Protocols const& wanted) const
 {
     LockGuard guard(lock_);
     Entry const* const found = entry(id);
-    bool const fits = found != nullptr && takes_all(found->nature.protocols, wanted);
+    bool const fits = found != nullptr && takes_all(found->descriptor.protocols, wanted);
     if (!fits) {
         return {};
     }
-    Address const grain = found->nature.grain;
+    Address const grain = found->descriptor.grain;
     return grain.cell != nullptr ? grain : found->address;
 }
 
@@ -61,7 +61,7 @@ std::shared_ptr<SupervisionTable> SupervisionTable::inner(String const& id) cons
 {
     LockGuard guard(lock_);
     Entry const* const found = entry(id);
-    return found == nullptr ? nullptr : found->nature.inner;
+    return found == nullptr ? nullptr : found->descriptor.inner;
 }
 
 std::shared_ptr<SupervisionTable> SupervisionTable::inner(Address child) const
@@ -69,7 +69,7 @@ std::shared_ptr<SupervisionTable> SupervisionTable::inner(Address child) const
     LockGuard guard(lock_);
     for (auto const& [order, entry] : entries_) {
         if (entry.address == child) {
-            return entry.nature.inner;
+            return entry.descriptor.inner;
         }
     }
     return nullptr;
@@ -95,13 +95,14 @@ List<ChildStatus> SupervisionTable::status() const
     return all;
 }
 
-std::vector<SupervisionTable::Shown> SupervisionTable::shown() const
+std::vector<SupervisionTable::ChildView> SupervisionTable::views() const
 {
     LockGuard guard(lock_);
-    std::vector<Shown> all;
+    std::vector<ChildView> all;
     for (auto const& [order, entry] : entries_) {
-        Nature const& nature = entry.nature;
-        all.push_back({entry.status, nature.name, entry.address, nature.grain, nature.inner});
+        Descriptor const& descriptor = entry.descriptor;
+        all.push_back(
+            {entry.status, descriptor.name, entry.address, descriptor.grain, descriptor.inner});
     }
     return all;
 }

@@ -24,13 +24,13 @@ public:
     void remove(ChildOrder order);
 
     // The part that does not change as long as the child exists.
-    struct Nature {
+    struct Descriptor {
         std::string_view name; // of its class
         Protocols protocols;
         std::shared_ptr<SupervisionTable> inner; // of a supervisor: its own children
         Address grain;                           // whom the child stands for
     };
-    void describe(ChildOrder order, Nature nature);
+    void describe(ChildOrder order, Descriptor descriptor);
     // The children of an earlier incarnation of the supervisor are gone.
     void clear();
 
@@ -43,20 +43,20 @@ public:
     List<ChildStatus> status() const;
 
     // All there is to show of a child.
-    struct Shown {
+    struct ChildView {
         ChildStatus status;
         std::string_view name;
         Address address;
         Address grain;
         std::shared_ptr<SupervisionTable> inner;
     };
-    std::vector<Shown> shown() const;
+    std::vector<ChildView> views() const;
 
 private:
     struct Entry {
         ChildStatus status;
         Address address;
-        Nature nature;
+        Descriptor descriptor;
     };
 
     // The lock is held.

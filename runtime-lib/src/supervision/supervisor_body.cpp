@@ -185,7 +185,7 @@ ChildRecord& SupervisorBody::insert_child(ChildSpec spec, std::size_t position)
     auto record =
         std::make_unique<ChildRecord>(std::move(spec), ChildOrder{position, next_number_++});
     ChildRecord& child = *record;
-    give_place(child);
+    allocate_cell(child);
     auto const place =
         std::find_if(children_.begin(), children_.end(),
                      [&child](auto const& other) { return other->order > child.order; });
@@ -193,7 +193,7 @@ ChildRecord& SupervisorBody::insert_child(ChildSpec spec, std::size_t position)
     return child;
 }
 
-void SupervisorBody::give_place(ChildRecord& child)
+void SupervisorBody::allocate_cell(ChildRecord& child)
 {
     Cell& opened = open_down_cell(*cell().runtime, address_of(cell()));
     cold_state_of(opened).crash_window = supervisor_->intensity().period.millis();
@@ -211,13 +211,13 @@ void SupervisorBody::describe(ChildRecord& child)
     if (factory.supervises()) {
         child.inner = std::make_shared<SupervisionTable>();
     }
-    SupervisionTable::Nature nature{factory.name(), factory.protocols(), child.inner, {}};
+    SupervisionTable::Descriptor descriptor{factory.name(), factory.protocols(), child.inner, {}};
     try {
-        nature.grain = child.grain = factory.stands_for(*cell().runtime);
+        descriptor.grain = child.grain = factory.represented_grain(*cell().runtime);
     } catch (Panic const&) {
         // No key of a grain; its start will say so.
     }
-    table_->describe(child.order, std::move(nature));
+    table_->describe(child.order, std::move(descriptor));
 }
 
 void SupervisorBody::publish(ChildRecord const& child)

@@ -43,16 +43,16 @@ public:
     void set_start_waiter(Reply<void> waiter) { start_waiter_ = std::move(waiter); }
 
     // Orders, in the supervisor's own turn; what they change is done by `work`.
-    void stop_by_order(Address whom, Reply<void> waiter); // itself or a child
-    void stop_child_by_order(String const& id, Reply<void> waiter);
-    void start_child_by_order(String const& id, std::shared_ptr<Factory const> factory,
-                              Reply<Address> waiter);
+    void on_stop_command(Address whom, Reply<void> waiter); // itself or a child
+    void on_stop_child_command(String const& id, Reply<void> waiter);
+    void on_start_child_command(String const& id, std::shared_ptr<Factory const> factory,
+                                Reply<Address> waiter);
 
 private:
     using State = ChildRecord::State;
 
     ChildRecord* find(Address address) noexcept;
-    void stop_for_good(ChildRecord& child, Reply<void> waiter);
+    void stop_permanently(ChildRecord& child, Reply<void> waiter);
     std::int64_t now() const noexcept;
     bool is_root() noexcept;
 
@@ -90,7 +90,7 @@ private:
     ChildRecord& insert_child(ChildSpec spec, std::size_t position);
     void publish(ChildRecord const& child);
     // A cell of its own, which is down.
-    void give_place(ChildRecord& child);
+    void allocate_cell(ChildRecord& child);
     void describe(ChildRecord& child);
     void remove_ended_members();
     void update_pending();

@@ -207,9 +207,9 @@ void SupervisorBody::plan_group(ChildRecord const& crashed)
         if (!all && other->order < crashed.order) {
             continue;
         }
-        if (other->rests()) {
+        if (other->is_dormant()) {
             other->ended = false;
-            give_place(*other);
+            allocate_cell(*other);
         }
         if (other->ended || other->stop_ordered) {
             continue;
@@ -262,12 +262,12 @@ void SupervisorBody::begin_stopping(ExitReason reason)
     }
 }
 
-void SupervisorBody::stop_by_order(Address whom, Reply<void> waiter)
+void SupervisorBody::on_stop_command(Address whom, Reply<void> waiter)
 {
     dirty_ = true;
     if (whom.cell != &cell()) {
         if (ChildRecord* const child = find(whom)) {
-            stop_for_good(*child, std::move(waiter));
+            stop_permanently(*child, std::move(waiter));
         } else {
             waiter.send();
         }
@@ -278,7 +278,7 @@ void SupervisorBody::stop_by_order(Address whom, Reply<void> waiter)
     begin_stopping(ExitReason{ExitReason::shutdown{}});
 }
 
-void SupervisorBody::stop_child_by_order(String const& id, Reply<void> waiter)
+void SupervisorBody::on_stop_child_command(String const& id, Reply<void> waiter)
 {
     dirty_ = true;
     auto const found = std::find_if(children_.begin(), children_.end(), [&](auto const& child) {
@@ -288,10 +288,10 @@ void SupervisorBody::stop_child_by_order(String const& id, Reply<void> waiter)
         waiter.send();
         return;
     }
-    stop_for_good(**found, std::move(waiter));
+    stop_permanently(**found, std::move(waiter));
 }
 
-void SupervisorBody::stop_for_good(ChildRecord& child, Reply<void> waiter)
+void SupervisorBody::stop_permanently(ChildRecord& child, Reply<void> waiter)
 {
     trace(TraceEvent::Kind::child_ordered, &child);
     child.stop_ordered = true;
@@ -305,8 +305,9 @@ void SupervisorBody::stop_for_good(ChildRecord& child, Reply<void> waiter)
     }
 }
 
-void SupervisorBody::start_child_by_order(String const& id, std::shared_ptr<Factory const> factory,
-                                          Reply<Address> waiter)
+void SupervisorBody::on_start_child_command(String const& id,
+                                            std::shared_ptr<Factory const> factory,
+                                            Reply<Address> waiter)
 {
     dirty_ = true;
     auto const pool = std::find_if(pools_.begin(), pools_.end(),

@@ -14,9 +14,9 @@ namespace detail {
 namespace {
 
 // An order to a supervisor. One that is gone has done it already, or never can.
-template <class T, class Do> class Order final : public Call {
+template <class T, class Do> class CommandCall final : public Call {
 public:
-    Order(ReplySlotOf<T>* slot, Do action)
+    CommandCall(ReplySlotOf<T>* slot, Do action)
         : waiter_(Reply<T>::adopt(slot)), action_(std::move(action))
     {}
 
@@ -42,24 +42,24 @@ private:
     Do action_;
 };
 
-template <class T, class Do> void post_order(Address supervisor, ReplySlotOf<T>* slot, Do action)
+template <class T, class Do> void post_command(Address supervisor, ReplySlotOf<T>* slot, Do action)
 {
-    post_call(supervisor, std::make_shared<Order<T, Do>>(slot, std::move(action)));
+    post_call(supervisor, std::make_shared<CommandCall<T, Do>>(slot, std::move(action)));
 }
 
 // `stop()` of a supervisor below another one is an order to that one, which must not restart it.
-class StopOrder final : public Call {
+class StopCommand final : public Call {
 public:
-    explicit StopOrder(ReplySlotOf<void>* slot) : slot_(slot) {}
+    explicit StopCommand(ReplySlotOf<void>* slot) : slot_(slot) {}
 
     void run(Cell& cell) override
     {
         Address const own = address_of(cell);
         Address const parent = cold_state_of(cell).supervisor;
-        post_order<void>(parent.cell == nullptr ? own : parent, slot_,
-                         [own](SupervisorBody& body, Reply<void> waiter) {
-                             body.stop_by_order(own, std::move(waiter));
-                         });
+        post_command<void>(parent.cell == nullptr ? own : parent, slot_,
+                           [own](SupervisorBody& body, Reply<void> waiter) {
+                               body.on_stop_command(own, std::move(waiter));
+                           });
     }
     void refuse() noexcept override { Reply<void>::adopt(slot_).send(); }
 
@@ -89,27 +89,27 @@ Address start_root(Runtime& runtime, std::unique_ptr<Supervisor> supervisor, std
     return address;
 }
 
-void order_stop(Address supervisor, ReplySlotOf<void>* stopped)
+void post_stop_command(Address supervisor, ReplySlotOf<void>* stopped)
 {
-    post_call(supervisor, std::make_shared<StopOrder>(stopped));
+    post_call(supervisor, std::make_shared<StopCommand>(stopped));
 }
 
-void order_stop_child(Address supervisor, String id, ReplySlotOf<void>* stopped)
+void post_stop_child_command(Address supervisor, String id, ReplySlotOf<void>* stopped)
 {
-    post_order<void>(supervisor, stopped,
-                     [id = std::move(id)](SupervisorBody& body, Reply<void> waiter) {
-                         body.stop_child_by_order(id, std::move(waiter));
-                     });
+    post_command<void>(supervisor, stopped,
+                       [id = std::move(id)](SupervisorBody& body, Reply<void> waiter) {
+                           body.on_stop_child_command(id, std::move(waiter));
+                       });
 }
 
-void order_start_child(Address supervisor, String id, std::shared_ptr<Factory const> factory,
-                       ReplySlotOf<Address>* started)
+void post_start_child_command(Address supervisor, String id, std::shared_ptr<Factory const> factory,
+                              ReplySlotOf<Address>* started)
 {
-    post_order<Address>(supervisor, started,
-                        [id = std::move(id), factory = std::move(factory)](SupervisorBody& body,
-                                                                           Reply<Address> waiter) {
-                            body.start_child_by_order(id, factory, std::move(waiter));
-                        });
+    post_command<Address>(supervisor, started,
+                          [id = std::move(id), factory = std::move(factory)](
+                              SupervisorBody& body, Reply<Address> waiter) {
+                              body.on_start_child_command(id, factory, std::move(waiter));
+                          });
 }
 
 Address find_child(SupervisionTable const& table, String const& id)
@@ -143,7 +143,7 @@ Task<SupervisorRef> start_and_wait(std::unique_ptr<Supervisor> supervisor, std::
 
 } // namespace detail
 
-SupervisorRef StartingInner::await_resume() const
+SupervisorRef StartingNestedSupervisor::await_resume() const
 {
     detail::Address const started = detail::started_child(*slot_, id_);
     return SupervisorRef(started, table_ == nullptr ? nullptr : table_->inner(started));

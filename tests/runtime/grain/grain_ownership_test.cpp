@@ -23,7 +23,7 @@ template <> struct janus::actor_traits<renamed::Client> {
     using key = std::tuple<janus::String>;
     static constexpr std::string_view name = "renamed.Client";
     static constexpr bool grain = true;
-    static constexpr std::array<std::string_view, 1> older_names{"sample.Account"};
+    static constexpr std::array<std::string_view, 1> former_names{"sample.Account"};
 };
 
 namespace {

@@ -91,13 +91,13 @@ TEST_CASE("names of sleeping grains take bounded memory, and none is lost to a f
         FileSizeLimit const limit(65'536);
         add(3'000);
     }
-    CHECK(table.records().size() > NameTable::most_asleep);
+    CHECK(table.records().size() > NameTable::max_inactive);
     add(3'000);
     for (std::size_t i = 0; i < generations.size(); i += 2) {
         REQUIRE(table.find(generations[i]).key == std::to_string(i));
         REQUIRE(table.find(type, std::to_string(i + 1)).generation == generations[i + 1]);
     }
-    CHECK(table.records().size() <= NameTable::most_asleep);
+    CHECK(table.records().size() <= NameTable::max_inactive);
 }
 
 } // namespace many_grains

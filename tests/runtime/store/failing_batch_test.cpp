@@ -57,8 +57,8 @@ TEST_CASE("a damaged page fails the requests for its rows only", "[store][sqlite
         janus::LoadResult const result = load(*store, row(i));
         if (result.status != StoreStatus::done) {
             damaged.insert(i);
-            CHECK(result.fault.text.find("damaged") != std::string::npos);
-            CHECK(result.fault.of_row);
+            CHECK(result.failure.text.find("damaged") != std::string::npos);
+            CHECK(result.failure.is_row_specific);
         }
     }
     REQUIRE(!damaged.empty());
@@ -108,7 +108,7 @@ TEST_CASE("a write that finds no room fails alone", "[store][sqlite]")
         janus::CommitResult const result =
             wait_for(std::move(results[static_cast<std::size_t>(i)]));
         CHECK((result.status == StoreStatus::done) == (i != 7));
-        CHECK(result.fault.text.empty() == (i != 7));
+        CHECK(result.failure.text.empty() == (i != 7));
     }
     sqlite3_close(other);
 }

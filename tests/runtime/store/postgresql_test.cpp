@@ -20,7 +20,7 @@ janus::StoreRow row_after_loss(janus::Store& store)
 {
     load(store, account);
     janus::LoadResult const result = load(store, account);
-    INFO(result.fault.text);
+    INFO(result.failure.text);
     REQUIRE(result.status == StoreStatus::done);
     return result.row;
 }
@@ -33,7 +33,7 @@ TEST_CASE("a killed server is named as the reason, and rows keep their owner ove
     REQUIRE(commit(*store, write_of(account, 0, 1, "a")).status == StoreStatus::done);
     server.tell("kill");
     load(*store, account);
-    CHECK_THAT(load(*store, account).fault.text, ContainsSubstring("Check that the server runs"));
+    CHECK_THAT(load(*store, account).failure.text, ContainsSubstring("Check that the server runs"));
     server.tell("start");
     row_after_loss(*store);
     CHECK(load(*server.open(), account).status == StoreStatus::elsewhere);
@@ -62,14 +62,14 @@ TEST_CASE("a beat that waits for ever leaves no connection behind", "[store][tim
     auto const table = server.open()->open_members();
     auto const fault_of_beat = [&] {
         std::promise<TableResult> result;
-        table->exchange({.beats = 1}, [&](TableResult found) { result.set_value(found); });
-        return wait_for(result.get_future()).fault;
+        table->exchange({.heartbeat_node = 1}, [&](TableResult found) { result.set_value(found); });
+        return wait_for(result.get_future()).failure;
     };
     server.tell("sql", "ALTER TABLE janus_heartbeats ADD CHECK (pg_sleep(600) IS NOT NULL)");
     CHECK_THAT(fault_of_beat(), ContainsSubstring("has not answered"));
     std::promise<TableResult> read;
     table->exchange({}, [&](TableResult found) { read.set_value(found); });
-    CHECK(wait_for(read.get_future()).fault == "");
+    CHECK(wait_for(read.get_future()).failure == "");
     // Divides by 0 if one is left.
     server.tell("sql",
                 "SELECT 1 / (1 - count(*)) FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
@@ -90,7 +90,7 @@ TEST_CASE("a server that forgets the password says so, and is used again when it
     server.tell("sql", "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity"
                        " WHERE usename = 'ann'");
     load(*store, account);
-    CHECK_THAT(load(*store, account).fault.text,
+    CHECK_THAT(load(*store, account).failure.text,
                ContainsSubstring("password authentication failed") && !ContainsSubstring("secret"));
     server.tell("sql", "ALTER ROLE ann PASSWORD 'secret'");
     CHECK(row_after_loss(*store).bytes == "a");
@@ -122,7 +122,7 @@ TEST_CASE("after a failover that forgets, nothing is written on what was lost", 
     CHECK(row_after_loss(*store).bytes == "copied");
     janus::CommitResult const refused = commit(*store, write_of(account, 2, 1, "next"));
     CHECK(refused.status == StoreStatus::conflict);
-    CHECK_THAT(refused.fault.text, ContainsSubstring("has lost writes"));
+    CHECK_THAT(refused.failure.text, ContainsSubstring("has lost writes"));
     CHECK(commit(*store, write_of(account, 1, 1, "anew")).status == StoreStatus::done);
 }
 
@@ -137,7 +137,7 @@ TEST_CASE("a row that the server refuses fails alone", "[store]")
             done += result.status == StoreStatus::done ? 1 : 0;
         });
     }
-    CHECK(load(*store, {"t", "37"}).fault.of_row);
+    CHECK(load(*store, {"t", "37"}).failure.is_row_specific);
     CHECK(done == 99);
 }
 

@@ -21,7 +21,7 @@ janus::StoreRow row_of(Store& store)
 {
     result_of<LoadResult>(store, &Store::read, account);
     LoadResult const result = result_of<LoadResult>(store, &Store::read, account);
-    INFO(result.fault.text);
+    INFO(result.failure.text);
     REQUIRE(result.status == StoreStatus::done);
     return result.row;
 }
@@ -50,13 +50,13 @@ TEMPLATE_TEST_CASE("the write_id of the row tells the outcome that a store could
 
 struct Outcome {
     StoreStatus status;
-    std::string fault;
+    std::string failure;
 };
 
 template <class Result, class... Arguments> Outcome outcome_of(Store& store, Arguments... arguments)
 {
     Result const result = result_of<Result>(store, arguments...);
-    return {result.status, result.fault.text};
+    return {result.status, result.failure.text};
 }
 
 // One that succeeds on this row.
@@ -98,7 +98,7 @@ TEMPLATE_TEST_CASE("an outage fails each call with a reason, changes nothing and
         bool const writes = name == "claim" || name == "commit";
         CHECK((first.status == StoreStatus::unavailable ||
                (writes && first.status == StoreStatus::unknown)));
-        CHECK(first.fault != "");
+        CHECK(first.failure != "");
         store->release(account);
         CHECK(call(*store, name, before).status == StoreStatus::unavailable);
         provider.end_outage();

@@ -183,7 +183,7 @@ TEMPLATE_TEST_CASE("a value beyond the limit is refused with the way out", "[sto
                   [&](CommitResult result) { promise.set_value(result); });
     CommitResult const refused = wait_for(promise.get_future());
     CHECK(refused.status == StoreStatus::unavailable);
-    CHECK_THAT(refused.fault.text, Catch::Matchers::ContainsSubstring("Split the grain"));
+    CHECK_THAT(refused.failure.text, Catch::Matchers::ContainsSubstring("Split the grain"));
     CHECK(commit(*store, write_of(key, 0, 1, "small")).status == StoreStatus::done);
 }
 
@@ -321,13 +321,13 @@ TEMPLATE_TEST_CASE("the table of members takes one of two changes, and no death 
         return wait_for(result->get_future());
     };
     std::uint64_t const me = store->owner();
-    REQUIRE(exchange({.beats = me, .document = "one"}).fault == "");
-    TableResult const lost = exchange({.beats = me, .report = "well", .document = "two"});
+    REQUIRE(exchange({.heartbeat_node = me, .document = "one"}).failure == "");
+    TableResult const lost = exchange({.heartbeat_node = me, .report = "well", .document = "two"});
     CHECK((!lost.was_replaced && lost.version == 1 && lost.document == "one"));
     CHECK((lost.heartbeats.at(0).report == "well" && !lost.heartbeats[0].has_ended));
     for (std::uint64_t const seen : {1U, 2U}) {
         CHECK(exchange({.document = "dead", .version = 1, .silent = me, .silent_counter = seen})
                   .was_replaced == (seen == 2));
     }
-    CHECK(exchange({.beats = me + 1, .forgotten = {me}}).heartbeats.size() == 1);
+    CHECK(exchange({.heartbeat_node = me + 1, .forgotten = {me}}).heartbeats.size() == 1);
 }

@@ -92,7 +92,7 @@ void ProgressCheck::look(std::span<Runtime* const> nodes, std::map<StoreKey, Sto
             if (grain.delays_reminders()) {
                 backing_off.insert(row_of(grain));
             }
-            if (grain.is_awake() && (inbox & receiving) == 0) {
+            if (grain.is_active() && (inbox & receiving) == 0) {
                 busy.insert(row_of(grain));
             } else if (cell.queue != nullptr || newest(inbox) != nullptr) {
                 awaited[row_of(grain)] = grain.text();

@@ -75,9 +75,9 @@ void Batch::run(BatchingStore::Requests requests)
     }
     queue_gathered();
     std::vector<Rows> const results = server_.run();
-    for (std::size_t i = 0; i < takers_.size(); ++i) {
-        if (takers_[i]) {
-            takers_[i](results[i]);
+    for (std::size_t i = 0; i < result_handlers_.size(); ++i) {
+        if (result_handlers_[i]) {
+            result_handlers_[i](results[i]);
         }
     }
     for (Request& request : requests) {
@@ -89,7 +89,7 @@ void Batch::queue(char const* statement, std::initializer_list<Pipeline::Value> 
                   std::function<void(Rows const&)> take)
 {
     server_.queue_prepared(statement, values);
-    takers_.push_back(std::move(take));
+    result_handlers_.push_back(std::move(take));
 }
 
 void Batch::queue_gathered()
@@ -122,15 +122,15 @@ void Batch::queue_claims(Group const& claims)
         return;
     }
     Keys const rows(claims);
-    Array heirs, owners, epochs, spares;
+    Array new_owners, owners, epochs, spares;
     for (Request* const one : claims) {
-        heirs.add(one->to);
+        new_owners.add(one->to);
         owners.add(one->from);
         epochs.add(one->write.epoch);
-        spares.add(std::uint64_t{one->spares_living});
+        spares.add(std::uint64_t{one->only_if_owner_dead});
         one->load_result.status = StoreStatus::conflict;
     }
-    queue("claim", {rows.types, rows.keys, heirs, owners, epochs, spares},
+    queue("claim", {rows.types, rows.keys, new_owners, owners, epochs, spares},
           [claims](Rows const& got) {
               for (int row = 0; row < got.count(); ++row) {
                   KeyView const key{got.bytes(0, row), got.bytes(1, row)};
@@ -167,7 +167,7 @@ void Batch::queue_reads(Group const& reads)
 
 void Batch::queue_commits(Group const& commits)
 {
-    if (constexpr std::size_t fewest = 8; commits.size() < fewest) {
+    if (constexpr std::size_t min_grouped = 8; commits.size() < min_grouped) {
         std::ranges::for_each(commits, [this](Request* one) { queue_alone(*one); });
         return;
     }
@@ -228,8 +228,9 @@ void Batch::queue_alone(Request& request)
 void Batch::refuse_if_elsewhere(Request& request) const
 {
     std::uint64_t const owner = request.load_result.row.owner;
-    if (request.call == Call::load ? owner != owner_
-                                   : request.spares_living && owner != 0 && owner == request.from) {
+    if (request.call == Call::load
+            ? owner != owner_
+            : request.only_if_owner_dead && owner != 0 && owner == request.from) {
         request.load_result = {StoreStatus::elsewhere, {}, process_of(owner)};
     }
 }

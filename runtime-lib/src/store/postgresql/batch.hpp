@@ -38,7 +38,7 @@ private:
     Pipeline& server_;
     std::uint64_t const owner_;
     std::map<std::pair<std::string_view, std::string_view>, Request*> gathered_; // by key
-    std::vector<std::function<void(Rows const&)>> takers_; // of each statement's result
+    std::vector<std::function<void(Rows const&)>> result_handlers_; // of each statement's result
 };
 
 } // namespace janus::detail

@@ -139,7 +139,7 @@ void Pipeline::queue_prepared(char const* name, std::initializer_list<Value> val
 // Sends and receives at once: a server whose answers are not read stops reading.
 void Pipeline::wait_for_result()
 {
-    constexpr int patience = 10'000; // milliseconds
+    constexpr int timeout_ms = 10'000; // milliseconds
     PGconn* const connection = connection_.get();
     for (;;) {
         int const unsent = pq().flush(connection);
@@ -150,7 +150,7 @@ void Pipeline::wait_for_result()
         }
         pollfd socket{pq().socket(connection),
                       static_cast<short>(unsent ? POLLIN | POLLOUT : POLLIN), 0};
-        if (::poll(&socket, 1, patience) == 0) {
+        if (::poll(&socket, 1, timeout_ms) == 0) {
             throw PostgresError("the server has not answered for 10 seconds");
         }
         check(pq().consumeInput(connection) == 1);

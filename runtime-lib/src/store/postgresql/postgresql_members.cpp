@@ -4,8 +4,8 @@
 
 #include <janus/store.hpp>
 
+#include "store/postgresql/error_text.hpp"
 #include "store/postgresql/schema.hpp"
-#include "store/postgresql/server_fault.hpp"
 #include "store/threaded_member_table.hpp"
 
 namespace janus::detail {
@@ -16,7 +16,7 @@ class PostgresqlMembers {
 public:
     explicit PostgresqlMembers(std::string const& url) : url_(url), server_(url)
     {
-        queue_succession(*server_, number_);
+        queue_session_takeover(*server_, number_);
         server_->queue("SELECT to_regclass('janus_members')");
         if (server_->run().back().is_null(0)) {
             server_->queue("SELECT pg_advisory_xact_lock(hashtext('janus'), 0)");
@@ -41,7 +41,7 @@ public:
     TableResult run(TableRequest const& request)
     try {
         if (!server_) {
-            queue_succession(server_.emplace(url_), number_);
+            queue_session_takeover(server_.emplace(url_), number_);
             server_->run();
             timeline_ = timeline_of(*server_);
         }
@@ -61,7 +61,7 @@ public:
         return result;
     } catch (PostgresError const& error) {
         server_.reset();
-        return {line_about(url_, error)};
+        return {log_line_for(url_, error)};
     }
 
 private:
@@ -70,7 +70,7 @@ private:
         server.queue(R"(
             INSERT INTO janus_heartbeats AS h SELECT $1::bigint, 1, now(), $2 WHERE $1::bigint <> 0
             ON CONFLICT (node) DO UPDATE SET counter = h.counter + 1, at = now(), report = $2)",
-                     {request.beats, request.report});
+                     {request.heartbeat_node, request.report});
         // The lock makes a late beat either come first, or read that its node is dead.
         server.queue(R"(
             UPDATE janus_members SET version = version + 1, document = $1
@@ -105,7 +105,7 @@ std::unique_ptr<MemberTable> open_postgresql_members(std::string const& url)
 try {
     return std::make_unique<ThreadedMemberTable<PostgresqlMembers>>(url);
 } catch (PostgresError const& error) {
-    throw StoreError(line_about(url, error));
+    throw StoreError(log_line_for(url, error));
 }
 
 } // namespace janus::detail

@@ -7,9 +7,9 @@
 #include "store/batching_store.hpp"
 #include "store/postgresql/batch.hpp"
 #include "store/postgresql/connection_url.hpp"
+#include "store/postgresql/error_text.hpp"
 #include "store/postgresql/postgresql_members.hpp"
 #include "store/postgresql/schema.hpp"
-#include "store/postgresql/server_fault.hpp"
 
 namespace janus::detail {
 
@@ -17,7 +17,7 @@ namespace {
 
 // Others in its batch may well succeed: a deadlock (40), a key too long (54), a constraint (23), a
 // damaged page (XX).
-bool is_of_one_row(PostgresError const& error)
+bool concerns_one_row(PostgresError const& error)
 {
     std::string const kind = error.state.substr(0, 2);
     return kind == "40" || kind == "54" || kind == "23" || kind == "XX";
@@ -29,11 +29,11 @@ public:
     explicit PostgresqlStore(std::string const& url)
         : BatchingStore(url_without_passwords(url), std::size_t{256} << 20), url_(url)
     {
-        auto const refuse = [this](std::string const& why, std::string const& remedy) {
-            throw StoreError("cannot use store '" + name() + "': " + why + "\n" + remedy);
+        auto const refuse = [this](std::string const& why, std::string const& hint) {
+            throw StoreError("cannot use store '" + name() + "': " + why + "\n" + hint);
         };
         try {
-            refuse_swapping(server_.emplace(url), url);
+            reject_transaction_pooler(server_.emplace(url), url);
             if (create_tables(*server_) > postgresql_format) {
                 refuse("it was written by a newer Janus",
                        "It was not changed. Build the program with that Janus.");
@@ -41,7 +41,7 @@ public:
             renewed_owner_ = owner_ = new_owner(*server_);
             begin_session(*server_, owner_);
         } catch (PostgresError const& error) {
-            refuse(cause_of(error), remedy_for(error));
+            refuse(cause_of(error), hint_for(error));
         }
         start();
         // Without a session this process counts as dead, so an idle one must notice the loss too.
@@ -115,18 +115,19 @@ private:
             is_sent = true;
             Batch(*server_, owner_).run(requests);
         } catch (PostgresError const& error) {
-            bool const of_row = is_sent && is_of_one_row(error);
-            if (of_row && requests.size() > 1) {
+            bool const is_row_specific = is_sent && concerns_one_row(error);
+            if (is_row_specific && requests.size() > 1) {
                 run(requests.first(requests.size() / 2));
                 return run(requests.subspan(requests.size() / 2));
             }
-            if (of_row && error.state.starts_with("40") && attempts > 1) {
+            if (is_row_specific && error.state.starts_with("40") && attempts > 1) {
                 return run(requests, attempts - 1);
             }
-            if (!of_row) {
+            if (!is_row_specific) {
                 server_.reset(); // another host may have taken over
             }
-            fail(requests, {line_about(url_, error), of_row}, is_sent && error.state.empty());
+            fail(requests, {log_line_for(url_, error), is_row_specific},
+                 is_sent && error.state.empty());
         }
     }
 

@@ -96,7 +96,7 @@ void prepare_commits(Pipeline& server)
 
 // A pooler makes up the process id that it tells its clients. One that swaps gives a connection
 // that is idle to the next client, or this client another one.
-void refuse_swapping(Pipeline& server, std::string const& url)
+void reject_transaction_pooler(Pipeline& server, std::string const& url)
 {
     auto const backend_of = [](Pipeline& client) {
         client.queue("SELECT pg_backend_pid()");
@@ -173,7 +173,7 @@ std::int64_t process_of(std::uint64_t owner)
     return static_cast<std::int64_t>(owner & ((1U << process_bits) - 1));
 }
 
-void queue_succession(Pipeline& server, std::uint64_t number)
+void queue_session_takeover(Pipeline& server, std::uint64_t number)
 {
     server.queue(R"(
         SELECT pg_terminate_backend(pid) FROM pg_locks
@@ -195,7 +195,7 @@ void begin_session(Pipeline& server, std::uint64_t owner)
           "SET tcp_keepalives_count = 3", "SET tcp_user_timeout = 25000"}) {
         server.queue(setting);
     }
-    queue_succession(server, owner);
+    queue_session_takeover(server, owner);
     prepare_statements(server);
     prepare_commits(server);
     if (server.run()[0].bytes(0) == "off") {

@@ -9,7 +9,7 @@
 namespace janus::detail {
 
 // Throws PostgresError behind a pooler in transaction mode, and leaves nothing on its connections.
-void refuse_swapping(Pipeline& server, std::string const& url);
+void reject_transaction_pooler(Pipeline& server, std::string const& url);
 // Makes the tables if they are missing; gives the format that they have.
 std::uint64_t create_tables(Pipeline& server);
 inline constexpr std::uint64_t postgresql_format = 1;
@@ -22,7 +22,7 @@ std::int64_t process_of(std::uint64_t owner);
 
 // Takes the lock of this number, and ends the session that has it: a server does not notice that
 // the client of a waiting statement has gone.
-void queue_succession(Pipeline& server, std::uint64_t number);
+void queue_session_takeover(Pipeline& server, std::uint64_t number);
 // Ends the owner's earlier session, so that nothing it was sent can still land, and prepares:
 //   read                   arrays: type, key, reader
 //   adopt                  arrays: type, key; owner

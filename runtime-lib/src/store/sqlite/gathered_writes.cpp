@@ -6,7 +6,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::size_t largest_write = 0x1FFFF; // that SQLite's files take
+constexpr std::size_t max_write_bytes = 0x1FFFF; // that SQLite's files take
 constexpr sqlite3_int64 header_size = 32;
 
 } // namespace
@@ -41,7 +41,7 @@ int GatheredWrites::flush_and_call(sqlite3_file* log, Arguments... arguments)
 GatheredWrites::GatheredWrites(sqlite3* database, std::string& buffer) : buffer_(buffer)
 {
     buffer_.clear();
-    buffer_.reserve(largest_write);
+    buffer_.reserve(max_write_bytes);
     sqlite3_file_control(database, "main", SQLITE_FCNTL_JOURNAL_POINTER, &log_);
     if (log_ == nullptr || log_->pMethods == nullptr) { // no log is open
         return;
@@ -58,7 +58,7 @@ GatheredWrites::GatheredWrites(sqlite3* database, std::string& buffer) : buffer_
 int GatheredWrites::write(void const* bytes, int size, sqlite3_int64 offset)
 {
     auto const count = static_cast<std::size_t>(size);
-    if (offset != end_ || buffer_.size() + count > largest_write) {
+    if (offset != end_ || buffer_.size() + count > max_write_bytes) {
         if (int const code = flush(); code != SQLITE_OK) {
             return code;
         }

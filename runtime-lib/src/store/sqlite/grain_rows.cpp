@@ -76,7 +76,7 @@ LoadResult GrainRows::load(StoreKey const& key)
     if (row.owner == own_number()) {
         return {StoreStatus::done, std::move(row)};
     }
-    return take_over({.key = key, .to = own_number(), .spares_living = true}, std::move(row));
+    return take_over({.key = key, .to = own_number(), .only_if_owner_dead = true}, std::move(row));
 }
 
 LoadResult GrainRows::claim(StoreClaim const& claim)
@@ -89,7 +89,7 @@ LoadResult GrainRows::claim(StoreClaim const& claim)
 LoadResult GrainRows::take_over(StoreClaim const& claim, StoreRow row)
 {
     auto const former = static_cast<std::int64_t>(std::exchange(row.owner, claim.to));
-    if (claim.spares_living && former != 0 && file_.is_alive(former)) {
+    if (claim.only_if_owner_dead && former != 0 && file_.is_alive(former)) {
         return {StoreStatus::elsewhere, {}, file_.process_id(former)};
     }
     if (row.etag != 0) {
@@ -133,7 +133,7 @@ std::int64_t& GrainRows::cached_row_id(StoreKey const& key)
     return row_ids_[StoreKeyHash()(key) % cached_row_ids];
 }
 
-bool GrainRows::write_plainly(StoreWrite const& write)
+bool GrainRows::try_fast_write(StoreWrite const& write)
 {
     std::int64_t& row_id = cached_row_id(write.key);
     auto const update = [&] { return write_row(update_plain_.bind(12, row_id), write, false); };
@@ -149,7 +149,7 @@ CommitResult GrainRows::write(StoreWrite const& write)
 {
     bool const first = write.expect_etag == 0;
     bool const is_piece = write.appends || (!write.erase && write.bytes.size() >= large_value);
-    if (!first && !is_piece && write_plainly(write)) {
+    if (!first && !is_piece && try_fast_write(write)) {
         return {StoreStatus::done, write.expect_etag + 1};
     }
     // The row takes the place of the claim.

@@ -40,7 +40,7 @@ private:
     // True if it changed a row.
     bool write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece);
     // The usual write touches neither the index of reminders nor the pieces. False if it is none.
-    bool write_plainly(StoreWrite const& write);
+    bool try_fast_write(StoreWrite const& write);
     std::int64_t& cached_row_id(StoreKey const& key);
     // 0: nobody.
     std::int64_t claimant(StoreKey const& key);

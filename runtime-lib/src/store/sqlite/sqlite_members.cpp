@@ -1,8 +1,8 @@
 // The table of members in an SQLite file. All are on one machine: a free lock proves a death, and
 // nothing here needs to outlive a power cut.
 
+#include "store/sqlite/error_text.hpp"
 #include "store/sqlite/sqlite_store.hpp"
-#include "store/sqlite/store_fault.hpp"
 #include "store/threaded_member_table.hpp"
 
 namespace janus::detail {
@@ -25,26 +25,26 @@ public:
 
     TableResult run(TableRequest const& request)
     try {
-        bool const only_looks = request.beats == 0 && request.document.empty();
-        connection_.run(only_looks ? "BEGIN" : "BEGIN IMMEDIATE");
-        TableResult result{.was_replaced = !only_looks && write(request)};
+        bool const is_read_only = request.heartbeat_node == 0 && request.document.empty();
+        connection_.run(is_read_only ? "BEGIN" : "BEGIN IMMEDIATE");
+        TableResult result{.was_replaced = !is_read_only && write(request)};
         read(result);
         connection_.run("COMMIT");
         return result;
     } catch (SqliteError const& error) {
         connection_.try_run("ROLLBACK");
-        return {line_about(path_, error)};
+        return {log_line_for(path_, error)};
     }
 
 private:
     bool write(TableRequest const& request)
     {
-        if (request.beats != 0) {
-            SqliteStatement beat(
+        if (request.heartbeat_node != 0) {
+            SqliteStatement heartbeat(
                 connection_,
                 "INSERT INTO heartbeats VALUES (?1, 1, julianday(), ?2) ON CONFLICT"
                 " DO UPDATE SET counter = counter + 1, day = julianday(), report = ?2");
-            beat.bind(1, request.beats).bind_blob(2, request.report).step();
+            heartbeat.bind(1, request.heartbeat_node).bind_blob(2, request.report).step();
         }
         SqliteStatement replace(connection_,
                                 "UPDATE members SET version = version + 1, document = ?1"
@@ -88,7 +88,7 @@ std::unique_ptr<MemberTable> SqliteStore::open_members()
 try {
     return std::make_unique<ThreadedMemberTable<SqliteMembers>>(name());
 } catch (SqliteError const& error) {
-    throw StoreError(line_about(name(), error));
+    throw StoreError(log_line_for(name(), error));
 }
 
 } // namespace janus::detail

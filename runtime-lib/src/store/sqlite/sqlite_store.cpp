@@ -7,8 +7,8 @@
 
 #include <sqlite3.h>
 
+#include "store/sqlite/error_text.hpp"
 #include "store/sqlite/gathered_writes.hpp"
-#include "store/sqlite/store_fault.hpp"
 #include "store/sqlite/stored_types.hpp"
 
 namespace janus::detail {
@@ -52,14 +52,14 @@ void SqliteStore::run(Requests requests)
         error = SqliteError(SQLITE_NOMEM, "out of memory");
     }
     // SQLite has ended the transaction itself, and perhaps not by undoing it.
-    bool const is_open = stage == Stage::commit && !file_.connection().in_transaction();
+    bool const is_outcome_unknown = stage == Stage::commit && !file_.connection().in_transaction();
     roll_back();
     if (stage == Stage::begin || requests.size() == 1) {
-        bool const of_row = stage == Stage::requests && error->code() != SQLITE_FULL;
-        return fail(requests, {line_about(name(), *error), of_row}, is_open);
+        bool const is_row_specific = stage == Stage::requests && error->code() != SQLITE_FULL;
+        return fail(requests, {log_line_for(name(), *error), is_row_specific}, is_outcome_unknown);
     }
     if (stage == Stage::commit) {
-        return run_each(requests, is_open);
+        return run_each(requests, is_outcome_unknown);
     }
     run(requests.first(reached));
     run(requests.subspan(reached, 1));
@@ -68,11 +68,11 @@ void SqliteStore::run(Requests requests)
 
 // After a COMMIT that failed. If it was carried out all the same, writes are in conflict with
 // themselves; who asked for them can tell.
-void SqliteStore::run_each(Requests requests, bool was_open)
+void SqliteStore::run_each(Requests requests, bool was_outcome_unknown)
 {
     for (Request& request : requests) {
         run(Requests(&request, 1));
-        if (was_open && request.commit_result.status == StoreStatus::conflict) {
+        if (was_outcome_unknown && request.commit_result.status == StoreStatus::conflict) {
             request.commit_result.status = StoreStatus::unknown;
         }
     }
@@ -89,10 +89,10 @@ void SqliteStore::begin(Requests requests)
         syncs_ = syncs;
     }
     // Who only looks, as a backup does, holds up no writer.
-    bool const only_looks = std::all_of(requests.begin(), requests.end(), [](Request const& one) {
+    bool const is_read_only = std::all_of(requests.begin(), requests.end(), [](Request const& one) {
         return one.call == Call::read || one.call == Call::locate || one.listed;
     });
-    (only_looks ? begin_reading_ : begin_writing_).run();
+    (is_read_only ? begin_reading_ : begin_writing_).run();
 }
 
 void SqliteStore::commit_transaction()
@@ -115,8 +115,8 @@ void SqliteStore::run_one(Request& request)
         request.load_result = {StoreStatus::done, rows_.locate(write.key)};
         break;
     case Call::claim:
-        request.load_result =
-            rows_.claim({write.key, request.from, write.epoch, request.to, request.spares_living});
+        request.load_result = rows_.claim(
+            {write.key, request.from, write.epoch, request.to, request.only_if_owner_dead});
         break;
     case Call::load:
         request.load_result = rows_.load(write.key);

@@ -21,7 +21,7 @@ private:
     enum class Stage : std::uint8_t { begin, requests, commit }; // of a transaction
 
     void run(Requests requests) override;
-    void run_each(Requests requests, bool was_open);
+    void run_each(Requests requests, bool was_outcome_unknown);
     void begin(Requests requests);
     void run_one(Request& request);
     void commit_transaction();

@@ -12,7 +12,7 @@
 #include <janus/store.hpp>
 
 #include "platform/platform.hpp"
-#include "store/sqlite/store_fault.hpp"
+#include "store/sqlite/error_text.hpp"
 
 namespace janus::detail {
 
@@ -21,15 +21,15 @@ namespace {
 constexpr std::int64_t application_id = 0x4A4E5553; // "JNUS"
 constexpr std::int64_t format_version = 2;
 
-[[noreturn]] void refuse(std::string const& path, std::string const& why, std::string const& remedy)
+[[noreturn]] void refuse(std::string const& path, std::string const& why, std::string const& hint)
 {
-    throw StoreError("cannot use store '" + path + "': " + why + "\n" + remedy);
+    throw StoreError("cannot use store '" + path + "': " + why + "\n" + hint);
 }
 
 [[noreturn]] void refuse(std::string const& path, SqliteError const& error)
 {
     Explanation const explained = explain(error);
-    refuse(path, explained.why, explained.remedy);
+    refuse(path, explained.why, explained.hint);
 }
 
 std::string const& checked_path(std::string const& path)
@@ -69,7 +69,7 @@ std::string const& checked_path(std::string const& path)
 StoreFile::StoreFile(std::string const& path)
 try : connection_(checked_path(path)), lock_((prepare(path), path + ".processes")) {
     take_number();
-    forget_claims_of_the_dead();
+    delete_claims_of_dead_processes();
 } catch (SqliteError const& error) {
     refuse(path, error);
 } catch (std::system_error const& error) {
@@ -104,7 +104,7 @@ void StoreFile::prepare(std::string const& path)
         if (connection_.number("PRAGMA user_version") == 0) {
             create_tables();
         }
-        add_what_is_newer();
+        add_optional_columns();
         if (connection_.number("PRAGMA user_version") < 2) {
             upgrade_to_pieces(path);
         }
@@ -149,7 +149,7 @@ void StoreFile::create_tables()
 }
 
 // Columns that older programs do without, in the same store.
-void StoreFile::add_what_is_newer()
+void StoreFile::add_optional_columns()
 {
     connection_.run("CREATE TABLE IF NOT EXISTS claims ("
                     " type TEXT NOT NULL, key BLOB NOT NULL, owner INTEGER NOT NULL,"
@@ -209,7 +209,7 @@ void StoreFile::renew_number()
 }
 
 // They are in nobody's way, but would stay if their grains are never used again.
-void StoreFile::forget_claims_of_the_dead()
+void StoreFile::delete_claims_of_dead_processes()
 try {
     std::vector<std::int64_t> owners;
     SqliteStatement all(connection_, "SELECT DISTINCT owner FROM claims");

@@ -30,10 +30,10 @@ private:
     void prepare(std::string const& path);
     void use_write_ahead_log();
     void create_tables();
-    void add_what_is_newer();
+    void add_optional_columns();
     void upgrade_to_pieces(std::string const& path);
     void take_number();
-    void forget_claims_of_the_dead();
+    void delete_claims_of_dead_processes();
 
     SqliteConnection connection_;
     ProcessLock lock_;

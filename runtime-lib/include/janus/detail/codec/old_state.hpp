@@ -62,19 +62,19 @@ private:
 namespace detail {
 
 // Takes over the fields that still have their name and a type that fits; for `serialize`.
-class FieldsThatFit {
+class CompatibleFieldReader {
 public:
     using is_saving = std::false_type;
     using is_loading = std::true_type;
 
-    explicit FieldsThatFit(OldState const& old) : old_(old) {}
+    explicit CompatibleFieldReader(OldState const& old) : old_(old) {}
 
-    template <class T> FieldsThatFit& operator&(boost::serialization::nvp<T> const& field)
+    template <class T> CompatibleFieldReader& operator&(boost::serialization::nvp<T> const& field)
     {
         old_.read(field.name(), field.value());
         return *this;
     }
-    template <class T> FieldsThatFit& operator&(StoredField<T> const& field)
+    template <class T> CompatibleFieldReader& operator&(StoredField<T> const& field)
     {
         old_.read(field.key, field.value());
         return *this;

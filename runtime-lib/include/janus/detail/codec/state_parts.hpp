@@ -45,13 +45,13 @@ struct JournalAccess {
         } else {
             // A hole has the number of the entry behind it, or a smaller one.
             auto const& slots = all.table_.get()->slots();
-            auto const* const behind =
+            auto const* const after =
                 std::partition_point(slots.data(), slots.data() + slots.size(),
                                      [offset](auto const& slot) { return slot.number <= offset; });
-            if (behind == slots.data() || behind[-1].number != offset || !behind[-1].entry) {
+            if (after == slots.data() || after[-1].number != offset || !after[-1].entry) {
                 return false;
             }
-            writer.write_element(*behind[-1].entry);
+            writer.write_element(*after[-1].entry);
         }
         return true;
     }

@@ -91,7 +91,7 @@ private:
     using Kind = detail::WireKind;
 
     // A field that was passed over on the way to another one.
-    struct Passed {
+    struct RawField {
         std::uint32_t tag;
         Kind kind;
         std::string_view field; // key and value
@@ -100,7 +100,7 @@ private:
     // One record being read: fields normally come in the order they are asked for.
     struct Frame {
         detail::ByteCursor cursor;
-        std::vector<Passed> passed;
+        std::vector<RawField> passed;
         std::string_view absent; // the first field that was not there
     };
     // The way to the value being read: the name of a field, or the number of an element.
@@ -114,8 +114,8 @@ private:
     void open(std::string_view bytes) { frame_ = Frame{detail::ByteCursor(bytes), {}, {}}; }
     // Keeps or refuses what nobody asked for.
     void close();
-    bool next(Passed& found);
-    bool find(std::uint32_t tag, Passed& found);
+    bool next(RawField& found);
+    bool find(std::uint32_t tag, RawField& found);
     std::string place() const;
     // `what` follows the name of the place: "is missing".
     void fail(std::string_view what);

@@ -8,22 +8,23 @@ namespace janus {
 namespace detail {
 
 // Whether no box in the value is empty: an absent field must not leave one behind.
-template <class T> bool is_whole(T const& value)
+template <class T> bool has_no_empty_box(T const& value)
 {
     bool whole = true;
-    [[maybe_unused]] auto const look = [&whole](auto const&... parts) {
-        whole = whole && (is_whole(parts) && ...);
+    [[maybe_unused]] auto const check = [&whole](auto const&... parts) {
+        whole = whole && (has_no_empty_box(parts) && ...);
     };
     if constexpr (BoxShape<T>) {
         return static_cast<bool>(value);
     } else if constexpr (TupleShape<T>) {
-        std::apply(look, value);
+        std::apply(check, value);
     } else if constexpr (Sum<T>) {
-        visit_case(value, [&look](auto const& payload) {
-            for_each_field(payload, [&look](std::string_view, auto const& field) { look(field); });
+        visit_case(value, [&check](auto const& payload) {
+            for_each_field(payload,
+                           [&check](std::string_view, auto const& field) { check(field); });
         });
     } else if constexpr (Record<T> && !TimeShape<T>) {
-        for_each_field(value, [&look](std::string_view, auto const& field) { look(field); });
+        for_each_field(value, [&check](std::string_view, auto const& field) { check(field); });
     }
     return whole;
 }
@@ -70,12 +71,12 @@ template <class T> void StateReader::read_field(std::uint32_t tag, T& value, std
     }
     Step const step{step_, name};
     step_ = &step;
-    Passed found{};
+    RawField found{};
     if (!find(tag, found)) {
         if (frame_.absent.empty()) {
             frame_.absent = name;
         }
-        if (!detail::is_whole(value)) {
+        if (!detail::has_no_empty_box(value)) {
             fail("is missing");
         }
         step_ = step.outer;
@@ -287,7 +288,7 @@ template <class T> void StateReader::read_sequence(std::string_view body, T& val
         return is_new;
     });
     if (!kept_->elements.empty()) {
-        kept_->marks = StateWriter::marks_of(made);
+        kept_->fingerprints = StateWriter::fingerprints_of(made);
     }
     value = std::move(made);
 }
@@ -300,7 +301,7 @@ template <class T> void StateReader::read_ordered(std::string_view body, T& valu
     Stored stored;
     read_sequence(body, stored);
     if (!kept_->elements.empty()) {
-        kept_->marks = StateWriter::marks_of<Stored, T>(stored);
+        kept_->fingerprints = StateWriter::fingerprints_of<Stored, T>(stored);
     }
     value = T::from(stored);
     if (value.len() != stored.len()) {
@@ -322,7 +323,7 @@ template <class T> void StateReader::read_array(std::string_view body, T& value)
         fail_in_length(count, value.size());
     }
     if (!kept_->elements.empty()) {
-        kept_->marks = StateWriter::marks_of(value);
+        kept_->fingerprints = StateWriter::fingerprints_of(value);
     }
 }
 

@@ -121,7 +121,8 @@ public:
 
     // Marks by which the elements of a collection are found again, see UnknownFields. `As` is
     // the kind of collection that the elements belong to.
-    template <class T, class As = T> static std::vector<ElementMark> marks_of(T const& collection);
+    template <class T, class As = T>
+    static std::vector<ElementFingerprint> fingerprints_of(T const& collection);
 
     bool failed() const { return failed_; }
     std::string const& bytes() const { return bytes_; }
@@ -216,21 +217,22 @@ template <class T> void StateWriter::write_body(T const& value)
     }
 }
 
-template <class T, class As> std::vector<ElementMark> StateWriter::marks_of(T const& collection)
+template <class T, class As>
+std::vector<ElementFingerprint> StateWriter::fingerprints_of(T const& collection)
 {
     using Element = typename T::value_type;
-    std::vector<ElementMark> marks;
+    std::vector<ElementFingerprint> fingerprints;
     for (Element const& element : collection) {
         StateWriter writer;
         if constexpr (detail::MapShape<As>) {
             (void)writer.write_value(std::get<0>(element));
-            marks.push_back(mark_of(writer.bytes(), false));
+            fingerprints.push_back(fingerprint_of(writer.bytes(), false));
         } else {
             (void)writer.write_value(element);
-            marks.push_back(mark_of(writer.bytes(), detail::Record<Element>));
+            fingerprints.push_back(fingerprint_of(writer.bytes(), detail::Record<Element>));
         }
     }
-    return marks;
+    return fingerprints;
 }
 
 template <class T> void StateWriter::write_sequence(T const& elements)
@@ -240,7 +242,7 @@ template <class T> void StateWriter::write_sequence(T const& elements)
     UnknownFields* const outer = kept_;
     bool const keeps = outer && !outer->elements.empty();
     if (keeps) {
-        outer->follow(marks_of(elements));
+        outer->realign(fingerprints_of(elements));
     }
     std::size_t count = 0;
     if constexpr (detail::ArrayShape<T>) {

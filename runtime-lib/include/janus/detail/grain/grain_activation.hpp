@@ -28,7 +28,7 @@ namespace janus {
 class OldState;
 class StateReader;
 class StateWriter;
-struct StoreFault;
+struct StoreFailure;
 struct StoreRow;
 struct StoreWrite;
 enum class Unknown : std::uint8_t;
@@ -60,13 +60,13 @@ struct GrainType {
     Persist persist;
     std::int64_t persist_interval_ms;
     Unknown unknown; // stored fields that the program does not know
-    std::span<std::string_view const> older_names;
+    std::span<std::string_view const> former_names;
     Body* (*make_body)(Cell&, GrainActivation&, std::string const& key);
     // The key as people write it, `("ann")`; empty if it is none of this type.
     std::string (*key_text)(std::string const& key);
     ActorKind const* kind;
     std::span<std::string_view const> capabilities; // that its node must offer
-    bool can_move;                                  // all that it must keep is in its row
+    bool can_migrate;                               // all that it must keep is in its row
     bool has_transient;                             // fields that begin anew when it wakes
     bool hibernates; // between messages its object is all that it has
     bool has_reminder_hook;
@@ -95,7 +95,7 @@ public:
 
     GrainActivation& activation() { return *activation_; }
     // Null while it hibernates.
-    void belong_to(GrainActivation* activation);
+    void set_activation(GrainActivation* activation);
 
 private:
     virtual void open_mailbox(Cell& cell) = 0;
@@ -149,10 +149,10 @@ public:
     // -- for the program
     void request_activation();
     // Runs `work` in the cell of `who` once the grain is awake, or could not be woken up.
-    void tell_when_awake(Address who, std::shared_ptr<Call> work);
+    void notify_when_active(Address who, std::shared_ptr<Call> work);
     // The same once it sleeps.
-    void tell_when_asleep(Address who, std::shared_ptr<Call> work);
-    void request_sleep(DeactivationReason reason);
+    void notify_when_inactive(Address who, std::shared_ptr<Call> work);
+    void request_deactivation(DeactivationReason reason);
     /// Deactivates the grain once its mailbox is empty. Returns false if the grain is not active,
     /// or has been told so before.
     bool begin_shutdown();
@@ -161,7 +161,7 @@ public:
     /// Returns true while a reminder is being delayed after a failure.
     bool delays_reminders() const;
     // Unless it has messages, or the idle time-out is not over at this instant.
-    void sleep_if_idle(std::int64_t instant);
+    void deactivate_if_idle(std::int64_t instant);
     void request_save();
     void save_now();
     bool is_saved() const;
@@ -181,7 +181,7 @@ public:
     // -- for its route
     // Nobody can be served: who asked learns why at once.
     void refuse_messages(AskError const& error);
-    bool is_awake() const { return now_ != nullptr; }
+    bool is_active() const { return incarnation_ != nullptr; }
 
     GrainType const& type() const { return type_; }
     std::string const& key() const { return key_; }
@@ -199,19 +199,19 @@ private:
 
     static void tell(Listeners& listeners);
     void settle_message(Moment moment);
-    Step step_beside_commit();
+    Step step_during_commit();
     void release_effects();
     bool has_tasks() const;
     Moment moment_in_receive() const;
     Step settle_receive();
     Step settle_other();
     Step begin_incarnation();
-    bool may_answer();
+    bool check_lease();
     void load_row(std::shared_ptr<GrainLoad> load, std::size_t name);
     void end_load(GrainLoad& load);
     void report_unknown(StateReader const& reader) const;
     void release_claims();
-    [[noreturn]] void fail_with_store(AskError const& error, StoreFault const& fault);
+    [[noreturn]] void fail_with_store(AskError const& error, StoreFailure const& failure);
     void read_state(Grain& grain, StoreRow const& row);
     bool migrate(Grain& grain, StoreRow const& row);
     bool commit_is_open();
@@ -231,15 +231,15 @@ private:
     std::string const& key_;
     Cell& cell_;
     std::unique_ptr<GrainRoute> route_;
-    std::unique_ptr<Incarnation> now_;
+    std::unique_ptr<Incarnation> incarnation_;
     std::shared_ptr<CommitQueue> commits_; // while any is open, also after a crash
     std::unique_ptr<ReminderAlarm> alarm_; // null unless the grain has reminders
     AskError refusal_;
     std::shared_ptr<void const> session_;
     std::int64_t session_ends_ = 0; // milliseconds of the runtime's clock
-    Listeners until_awake_;
-    Listeners until_asleep_;
-    bool wanted_ = false;
+    Listeners activation_listeners_;
+    Listeners deactivation_listeners_;
+    bool activation_requested_ = false;
     std::atomic<bool> loading_{false}; // the store will still call back
 };
 

@@ -132,7 +132,7 @@ public:
     void adopt([[maybe_unused]] OldState const& old) override
     {
         if constexpr (is_durable<T>()) {
-            FieldsThatFit fields(old);
+            CompatibleFieldReader fields(old);
             actor_->serialize(fields, 0u);
         }
     }
@@ -303,10 +303,10 @@ template <class T> constexpr Unknown unknown_of()
     }
 }
 
-template <class T> constexpr std::span<std::string_view const> older_names_of()
+template <class T> constexpr std::span<std::string_view const> former_names_of()
 {
-    if constexpr (requires { actor_traits<T>::older_names; }) {
-        return actor_traits<T>::older_names;
+    if constexpr (requires { actor_traits<T>::former_names; }) {
+        return actor_traits<T>::former_names;
     } else {
         return {};
     }
@@ -329,7 +329,7 @@ template <class T>
 concept Hibernates = actor_traits<T>::hibernates &&
     (persist_of<T>() == Persist::turn || persist_of<T>() == Persist::never);
 
-template <class T> constexpr bool can_move()
+template <class T> constexpr bool can_migrate()
 {
     if constexpr (requires { typename SessionFields<T>; }) {
         return false;
@@ -343,19 +343,19 @@ template <class T> constexpr bool can_move()
 template <class T>
 inline constexpr GrainType grain_type_of{
     actor_traits<T>::name,    revision_of<T>(), idle_timeout_of<T>(), persist_of<T>(),
-    persist_interval_of<T>(), unknown_of<T>(),  older_names_of<T>(),  &make_grain_body<T>,
-    &key_text_of<T>,          &actor_kind<T>,   capabilities_of<T>(), can_move<T>(),
+    persist_interval_of<T>(), unknown_of<T>(),  former_names_of<T>(), &make_grain_body<T>,
+    &key_text_of<T>,          &actor_kind<T>,   capabilities_of<T>(), can_migrate<T>(),
     HasTransient<T>,          Hibernates<T>,    HasReminderHook<T>};
 
 // Says before `main` that the program has this type of grain. If one is durable, the store is
 // opened at the start.
-struct GrainTypeMark {
-    explicit GrainTypeMark(GrainType const& type);
+struct GrainTypeRegistration {
+    explicit GrainTypeRegistration(GrainType const& type);
 
     GrainType const& type;
-    GrainTypeMark const* next; // of the program
+    GrainTypeRegistration const* next; // of the program
 };
-template <class T> inline GrainTypeMark const grain_type_mark{grain_type_of<T>};
+template <class T> inline GrainTypeRegistration const grain_type_registration{grain_type_of<T>};
 
 template <class T> GrainType const& grain_type()
 {
@@ -383,6 +383,6 @@ template <class T, class... Parts> Body* make_guard_of(Cell& cell, Parts const&.
 
 template <class T> janus::detail::GrainType const& janus::grain_table<T>::type()
 {
-    (void)&detail::grain_type_mark<T>;
+    (void)&detail::grain_type_registration<T>;
     return detail::grain_type_of<T>;
 }

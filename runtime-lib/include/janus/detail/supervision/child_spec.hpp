@@ -33,7 +33,7 @@ public:
     // See ActorKind.
     virtual bool shares_variables() const noexcept { return false; }
     // The grain that the child stands for: who asks for the child speaks with that.
-    virtual Address stands_for(Runtime&) const { return {}; }
+    virtual Address represented_grain(Runtime&) const { return {}; }
 };
 
 Body* make_supervisor_body(Cell& cell, std::unique_ptr<Supervisor> supervisor,
@@ -71,7 +71,7 @@ public:
     }
     bool supervises() const noexcept override { return std::is_base_of_v<Supervisor, T>; }
     bool shares_variables() const noexcept override { return SharesVariables<T>; }
-    Address stands_for([[maybe_unused]] Runtime& runtime) const override
+    Address represented_grain([[maybe_unused]] Runtime& runtime) const override
     {
         if constexpr (is_grain<T>) {
             return std::apply(

@@ -1,34 +1,34 @@
-#include "grain/store_trouble.hpp"
+#include "grain/store_outage_log.hpp"
 
 namespace janus::detail {
 
-void StoreTrouble::begin(std::string const& grain, StoreFault const& fault)
+void StoreOutageLog::begin(std::string const& grain, StoreFailure const& failure)
 {
     LockGuard const guard(lock_);
-    if (fault.of_row) {
-        return begin_for_row(grain, fault);
+    if (failure.is_row_specific) {
+        return begin_for_row(grain, failure);
     }
     ++failures_;
-    if (failing_ == fault.text) {
+    if (failing_ == failure.text) {
         return;
     }
-    failing_ = fault.text;
+    failing_ = failure.text;
     is_failing_.store(true, std::memory_order_relaxed);
-    log_.write(LogLevel::error, fault.text + ' ' + grain + " is the first to fail");
+    log_.write(LogLevel::error, failure.text + ' ' + grain + " is the first to fail");
 }
 
 // Other grains go on, so nobody can tell when this is over.
-void StoreTrouble::begin_for_row(std::string const& grain, StoreFault const& fault)
+void StoreOutageLog::begin_for_row(std::string const& grain, StoreFailure const& failure)
 {
-    if (named_.size() > most_named || !named_.insert(grain).second) {
+    if (named_.size() > max_named || !named_.insert(grain).second) {
         return;
     }
-    bool const is_last = named_.size() > most_named;
-    log_.write(LogLevel::error, fault.text + ' ' + grain + " fails" +
+    bool const is_last = named_.size() > max_named;
+    log_.write(LogLevel::error, failure.text + ' ' + grain + " fails" +
                                     (is_last ? ", and no more grains are named" : ""));
 }
 
-void StoreTrouble::report_end() noexcept
+void StoreOutageLog::report_end() noexcept
 {
     LockGuard const guard(lock_);
     if (is_failing_.exchange(false, std::memory_order_relaxed)) {

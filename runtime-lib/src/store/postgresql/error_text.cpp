@@ -1,4 +1,4 @@
-#include "store/postgresql/server_fault.hpp"
+#include "store/postgresql/error_text.hpp"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 
 namespace janus::detail {
 
-std::string remedy_for(PostgresError const& error)
+std::string hint_for(PostgresError const& error)
 {
     if (error.state.empty()) {
         return "Check that the server runs, and the host, user, password and database of --store.";
@@ -29,10 +29,10 @@ std::string cause_of(PostgresError const& error)
     return text.substr(0, text.find('\n'));
 }
 
-std::string line_about(std::string const& url, PostgresError const& error)
+std::string log_line_for(std::string const& url, PostgresError const& error)
 {
     return fmt::format("store '{}': {}. {}", url_without_passwords(url), cause_of(error),
-                       remedy_for(error));
+                       hint_for(error));
 }
 
 } // namespace janus::detail

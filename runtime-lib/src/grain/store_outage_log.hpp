@@ -1,6 +1,6 @@
 #pragma once
-// StoreTrouble: says in the log why the store fails grains: once when that begins and once when it
-// is over, not for each of their messages. Any thread.
+// StoreOutageLog: says in the log why the store fails grains: once when that begins and once when
+// it is over, not for each of their messages. Any thread.
 
 #include <atomic>
 #include <cstdint>
@@ -14,12 +14,12 @@
 
 namespace janus::detail {
 
-class StoreTrouble {
+class StoreOutageLog {
 public:
-    explicit StoreTrouble(Log& log) : log_(log) {}
+    explicit StoreOutageLog(Log& log) : log_(log) {}
 
     // `grain` as people write it: Account("ann").
-    void begin(std::string const& grain, StoreFault const& fault);
+    void begin(std::string const& grain, StoreFailure const& failure);
     // The store has written something. Cheap if there was no trouble.
     void end() noexcept
     {
@@ -29,9 +29,9 @@ public:
     }
 
 private:
-    static constexpr std::size_t most_named = 100;
+    static constexpr std::size_t max_named = 100;
 
-    void begin_for_row(std::string const& grain, StoreFault const& fault);
+    void begin_for_row(std::string const& grain, StoreFailure const& failure);
     void report_end() noexcept;
 
     Log& log_;

@@ -1,4 +1,4 @@
-#include "store/sqlite/store_fault.hpp"
+#include "store/sqlite/error_text.hpp"
 
 #include <cerrno>
 #include <cstring>
@@ -55,10 +55,10 @@ Explanation explain(SqliteError const& error)
     }
 }
 
-std::string line_about(std::string const& path, SqliteError const& error)
+std::string log_line_for(std::string const& path, SqliteError const& error)
 {
     Explanation const explained = explain(error);
-    return "store '" + path + "': " + explained.why + ". " + explained.remedy;
+    return "store '" + path + "': " + explained.why + ". " + explained.hint;
 }
 
 } // namespace janus::detail

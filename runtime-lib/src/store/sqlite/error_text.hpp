@@ -9,12 +9,12 @@ namespace janus::detail {
 
 struct Explanation {
     std::string why;
-    std::string remedy;
+    std::string hint;
 };
 
 Explanation explain(SqliteError const& error);
 
 // The same for the log, with the path.
-std::string line_about(std::string const& path, SqliteError const& error);
+std::string log_line_for(std::string const& path, SqliteError const& error);
 
 } // namespace janus::detail

@@ -7,8 +7,8 @@ namespace janus::detail {
 
 // The first line of the error.
 std::string cause_of(PostgresError const& error);
-std::string remedy_for(PostgresError const& error);
+std::string hint_for(PostgresError const& error);
 // The URL without its passwords, the cause and the remedy, as one line for the log.
-std::string line_about(std::string const& url, PostgresError const& error);
+std::string log_line_for(std::string const& url, PostgresError const& error);
 
 } // namespace janus::detail
