@@ -115,15 +115,6 @@ struct StoredType {
         false; // they use the store in turns with this one, and know the type
 };
 
-struct StoreTraits {
-    // An acknowledged write survives the end of the process and of the machine.
-    bool durable_on_ack = false;
-    // Other processes may use the same rows.
-    bool shared = false;
-    std::size_t max_value = 0;
-    std::size_t max_batch = 0;
-};
-
 // Why a store cannot be opened: one line that names the path, and one with the remedy.
 class StoreError : public std::runtime_error {
 public:
@@ -163,7 +154,7 @@ public:
     virtual void release(StoreKey key) = 0;
     // The types that have stored state: some look-ups for each, however many rows there are. Waits.
     virtual std::vector<StoredType> types(StoreUser const& user) = 0;
-    virtual StoreTraits traits() const = 0;
+    virtual bool is_shared() const = 0;
 
     // The number by which rows name this process, and a cluster this node.
     virtual std::uint64_t owner() const = 0;

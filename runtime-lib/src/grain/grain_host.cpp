@@ -205,7 +205,7 @@ Store& GrainHost::store()
             store_ = make_faulty(std::move(store_), *faults);
         }
         warn_of_unread_state(runtime_.log(), *store_, program_);
-        if (store_->traits().shared) {
+        if (store_->is_shared()) {
             publish_schemas(*store_, runtime_.clock().wall_nanoseconds() / 1'000'000);
         }
     }

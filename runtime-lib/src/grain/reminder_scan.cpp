@@ -41,7 +41,7 @@ public:
     {
         while (!host_.is_stopping()) {
             if (Store* const store = try_to_open_store()) {
-                if (host_.routes == nullptr && !store->traits().shared) {
+                if (host_.routes == nullptr && !store->is_shared()) {
                     co_return; // Every reminder in such a store was set by this process.
                 }
                 Task<> scanned = scan_page(*store);

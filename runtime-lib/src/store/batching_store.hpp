@@ -25,7 +25,8 @@ public:
     void load(StoreKey key, Loaded done) final;
     void commit(StoreWrite write, Committed done) final;
     void release(StoreKey key) final;
-    StoreTraits traits() const final { return {true, true, max_value_, max_batch}; }
+    bool is_shared() const final { return true; }
+    std::size_t max_value() const { return max_value_; }
 
     enum class Call : std::uint8_t { read, locate, claim, load, commit, release, list, due };
     // A call, and then its result.

@@ -26,7 +26,7 @@ public:
         store_->due(from, until, limit, done);
     }
     std::vector<StoredType> types(StoreUser const& user) override { return store_->types(user); }
-    StoreTraits traits() const override { return store_->traits(); }
+    bool is_shared() const override { return store_->is_shared(); }
     std::uint64_t owner() const override { return store_->owner(); }
     void renew_owner() override { store_->renew_owner(); }
     void stay_on(std::uint64_t timeline) override { store_->stay_on(timeline); }

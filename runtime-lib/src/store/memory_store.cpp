@@ -94,7 +94,7 @@ public:
         }));
     }
     std::vector<StoredType> types(StoreUser const&) override { return {}; } // it is new
-    StoreTraits traits() const override { return {false, false, std::size_t{1} << 30, 1}; }
+    bool is_shared() const override { return false; }
     std::uint64_t owner() const override { return owner_; }
     void renew_owner() override { owner_ += std::uint64_t{1} << 32; }
     std::unique_ptr<MemberTable> open_members() override

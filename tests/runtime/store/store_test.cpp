@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "providers.hpp"
+#include "store/batching_store.hpp"
 #include "store/member_table.hpp"
 #include "store_calls.hpp"
 
@@ -178,8 +179,8 @@ TEMPLATE_TEST_CASE("a value beyond the limit is refused with the way out", "[sto
     auto const store = provider.open();
     StoreKey const key{"t", "k"};
     std::promise<CommitResult> promise;
-    store->commit(write_of(key, 0, load(*store, key).row.epoch,
-                           std::string(store->traits().max_value + 1, 'x')),
+    std::size_t const max_value = static_cast<janus::detail::BatchingStore&>(*store).max_value();
+    store->commit(write_of(key, 0, load(*store, key).row.epoch, std::string(max_value + 1, 'x')),
                   [&](CommitResult result) { promise.set_value(result); });
     CommitResult const refused = wait_for(promise.get_future());
     CHECK(refused.status == StoreStatus::unavailable);
