@@ -4,6 +4,7 @@
 #include <iostream>
 #include <memory>
 
+#include <fmt/format.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 #include <sys/stat.h>
@@ -48,7 +49,7 @@ Identity new_identity(char const* name, int days, Identity const* authority, Ext
         X509_EXTENSION_free(extension);
     }
     if (!is_good || X509_sign(certificate, signer.key.get(), EVP_sha256()) == 0) {
-        throw Problem("OpenSSL cannot make the certificate");
+        throw Problem("OpenSSL cannot create the certificate");
     }
     return made;
 }
@@ -58,7 +59,7 @@ template <class F> void with_file(std::string const& path, char const* mode, F w
     std::FILE* const file = std::fopen(path.c_str(), mode);
     bool const has_worked = file != nullptr && work(file);
     if (file == nullptr || std::fclose(file) != 0 || !has_worked) {
-        throw Problem(std::string(*mode == 'r' ? "cannot read '" : "cannot write '") + path + "'");
+        throw Problem(fmt::format("cannot {} '{}'", *mode == 'r' ? "read" : "write", path));
     }
 }
 
@@ -95,7 +96,7 @@ int make_certificates(std::string const& cluster, std::string const& folder)
         return std::isalnum(one) || std::strchr("._-", one);
     };
     if (cluster.empty() || !std::ranges::all_of(cluster, is_plain)) {
-        throw Problem("the name of a cluster has letters, digits, '.', '_' and '-'");
+        throw Problem("the name of a cluster may contain only letters, digits, '.', '_' and '-'");
     }
     ::umask(0077);
     std::filesystem::create_directories(folder);

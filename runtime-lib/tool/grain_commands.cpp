@@ -23,7 +23,7 @@ StoreRow with_state(StoreRow row)
 {
     return row.has_state
                ? row
-               : throw Problem("nothing is stored under this type and key; `ls` shows what is");
+               : throw Problem("nothing is stored under this type and key; `ls` lists the grains");
 }
 
 std::string words_of(json::value const& key)
@@ -47,8 +47,8 @@ StoreKey key_of(Schema const& schema, Words words)
     }
     Type const key = schema.facts.is_null() ? Type(guessed, no_types) : schema.key();
     if (key.members().size() != words.size() - 1) {
-        throw Problem("the key of " + words[0] + " is " + key.name() +
-                      ": give a word for each part");
+        throw Problem(fmt::format("the key of {} is {}; pass one argument for each part", words[0],
+                                  key.name()));
     }
     json::array parts;
     for (Member const& part : key.members()) {
@@ -91,7 +91,8 @@ int list(Command const& command)
     if (!type.empty()) {
         bool const is_known = !counts.empty() || !schema.facts.is_null();
         return is_known ? 0
-                        : throw Problem("the store knows no type '" + type + "'; `ls` shows all");
+                        : throw Problem(fmt::format(
+                              "the store has no type '{}'; `ls` lists the types", type));
     }
     counts.erase(std::string(detail::schema_type));
     for (auto const& [name, count] : counts) {
@@ -131,8 +132,9 @@ int set(Command const& command)
     Words const words = command.words;
     Schema const schema = command.store.schema_of(words[0]);
     if (schema.facts.is_null()) {
-        throw Problem("the store has no schema of '" + words[0] +
-                      "'; its program leaves one when it starts");
+        throw Problem(fmt::format(
+            "the store has no schema of '{}'; a program stores its schemas when it starts",
+            words[0]));
     }
     StoreKey const key = key_of(schema, words.first(words.size() - 2));
     Type type = schema.state();
@@ -141,7 +143,7 @@ int set(Command const& command)
     for (std::string name; std::getline(names, name, '.');) {
         Member const* const field = type.form() == "struct" ? member_named(type, name) : nullptr;
         if (field == nullptr) {
-            throw Problem("there is no field '" + name + "'; `get` shows all");
+            throw Problem(fmt::format("there is no field '{}'; `get` shows the fields", name));
         }
         path.push_back(static_cast<std::uint32_t>(field->tag));
         type = Type(field->type);
@@ -153,8 +155,8 @@ int set(Command const& command)
     if (row.revision != schema.revision() ||
         detail::fold_changes(row.bytes += detail::change_of(operations, false)) ==
             detail::Folded::damaged) {
-        throw Problem("the state is that of another version of the program; let the newest one "
-                      "store it first");
+        throw Problem("the state was written by another version of the program; let the newest "
+                      "version store it first");
     }
     row.stored_at = detail::RealClock().wall_nanoseconds() / 1'000'000;
     command.store.write({&key, 1}, {&row, 1});

@@ -10,6 +10,8 @@
 #include <fstream>
 #include <iostream>
 
+#include <fmt/format.h>
+
 #include "commands.hpp"
 #include "schema_diff.hpp"
 
@@ -22,7 +24,8 @@ try {
     std::ifstream file(path);
     return parse(std::string(std::istreambuf_iterator<char>(file), {})).as_array();
 } catch (std::exception const&) {
-    throw Problem("'" + path + "' is neither a Janus file nor what `janusc schema show` prints");
+    throw Problem(
+        fmt::format("'{}' is neither a Janus file nor the output of `janusc schema show`", path));
 }
 
 int diff(std::string const& older, std::string const& newer, bool as_json)
@@ -31,7 +34,7 @@ int diff(std::string const& older, std::string const& newer, bool as_json)
     for (auto const& [loses_data, place, text] : found) {
         std::cout << (as_json
                           ? text_of({{"loses_data", loses_data}, {"place", place}, {"text", text}})
-                          : (loses_data ? "error: " : "note: ") + place + ": " + text)
+                          : fmt::format("{}: {}: {}", loses_data ? "error" : "note", place, text))
                   << '\n';
     }
     return std::ranges::any_of(found, &Difference::loses_data) ? 1 : 0;

@@ -4,6 +4,8 @@
 #include <filesystem>
 #include <future>
 
+#include <fmt/format.h>
+
 #include "grain/schemas.hpp"
 #include "grain/stored_state.hpp"
 #include "seams/real_world.hpp"
@@ -46,10 +48,11 @@ OpenStore::OpenStore(std::string const& where, bool may_create)
 {
     detail::StoreKind const kind = detail::store_kind(where);
     if (where.empty() || kind == detail::StoreKind::memory) {
-        throw Problem("which store? Name a file or postgresql://… with --store or JANUS_STORE");
+        throw Problem(
+            "no store was given; name a file or postgresql://… with --store or JANUS_STORE");
     }
     if (!may_create && kind == detail::StoreKind::file && !std::filesystem::exists(where)) {
-        throw Problem("there is no store '" + where + "'");
+        throw Problem(fmt::format("there is no store '{}'", where));
     }
     store_ = open_store(where, "janusc");
     std::vector<StoreRow> rows;
@@ -137,8 +140,9 @@ std::vector<StoreRow> OpenStore::own(Keys keys)
     for (LoadResult& one : all_at_once<LoadResult>(
              keys.size(), [&](std::size_t i, auto done) { store_->load(keys[i], done); })) {
         if (one.status == StoreStatus::elsewhere) {
-            throw Problem("the grain belongs to process " + std::to_string(one.owner_process) +
-                          "; stop that program, or send the grain a message");
+            throw Problem(fmt::format(
+                "the grain belongs to process {}; stop that program, or send the grain a message",
+                one.owner_process));
         }
         rows.push_back(std::move(succeeded(one).row));
     }

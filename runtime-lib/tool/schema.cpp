@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include <janus/json.hpp>
 
 #include "values/utf8.hpp"
@@ -15,8 +17,8 @@ json::value parse(std::string_view text)
     boost::system::error_code error;
     json::value value = detail::read_json(text, read, error);
     if (error) {
-        throw Problem("this is no JSON (texts stand in double quotes): " +
-                      std::string(text.substr(0, 60)));
+        throw Problem(fmt::format("this is not valid JSON (strings need double quotes): {}",
+                                  text.substr(0, 60)));
     }
     return value;
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include <fmt/format.h>
+
 namespace janus::tool {
 
 namespace {
@@ -25,18 +27,19 @@ public:
     void compare(std::string const& place, Type const& before, Type const& now)
     {
         std::string const form = now.form();
-        std::string const change = "was " + before.name() + ", is " + now.name();
+        std::string const change = fmt::format("was {}, is {}", before.name(), now.name());
         if (before.form() == form && (form != "array" || before.length() == now.length())) {
             compare_parts(place, before, now);
         } else if (form == "option") {
-            found.push_back({false, place, "may be null now" + std::string(no_rollback)});
+            found.push_back({false, place, fmt::format("may be null now{}", no_rollback)});
             compare(place, before, now.element());
         } else if (form == "list" && before.is_sequence()) {
             found.push_back({false, place, change});
             compare_parts(place, before, now);
         } else if (is_wider(before, now)) {
             changes_bytes = changes_bytes || before.kind() != now.kind();
-            found.push_back({false, place, change + ", which holds more" + no_rollback});
+            found.push_back(
+                {false, place, fmt::format("{}, which holds more{}", change, no_rollback)});
         } else {
             found.push_back({true, place, change + "; raise @revision and write a `migrate`"});
         }
@@ -70,19 +73,20 @@ private:
                 same && same->name != old.name &&
                 (member_named(now, old.name) || member_named(before, same->name));
             if (by_number && (!same || is_another)) {
-                found.push_back(
-                    {true, place,
-                     (same ? "would be read as `" + same->name + '`' : "would be unreadable") +
-                         "; it is stored by number: write `" + old.name + " = " +
-                         std::to_string(old.tag) + '`'});
+                std::string const effect =
+                    same ? fmt::format("would be read as `{}`", same->name) : "would be unreadable";
+                found.push_back({true, place,
+                                 fmt::format("{}; it is stored by number: write `{} = {}`", effect,
+                                             old.name, old.tag)});
             } else if (!same) {
                 found.push_back(
                     {true, place,
-                     std::string(are_fields ? "is no longer read" : "would be unreadable") +
-                         "; if it was renamed, write @was(\"" + old.name + "\")"});
+                     fmt::format("{}; if it was renamed, write @was(\"{}\")",
+                                 are_fields ? "is no longer read" : "would be unreadable",
+                                 old.name)});
             } else {
                 if (same->name != old.name) {
-                    found.push_back({false, place, "is called `" + same->name + "` now"});
+                    found.push_back({false, place, fmt::format("is called `{}` now", same->name)});
                 }
                 compare(outer + '.' + same->name, old.type, same->type);
             }
@@ -120,15 +124,15 @@ void compare_names(Schema const& before, Schema const& now, std::vector<Differen
     }
     std::string list;
     for (std::string const& name : former) {
-        list += name == now.name() ? "" : " @was(\"" + name + "\")";
+        list += name == now.name() ? "" : fmt::format(" @was(\"{}\")", name);
     }
     all.push_back({true, now.name(),
                    now.name() != before.name() && before.was_called(now.name())
                        ? "has had this name before, and would find its states of that time; choose "
                          "another @name"
-                       : "would miss states, or find outdated ones; write all older names, the "
-                         "latest first:" +
-                             list});
+                       : fmt::format("would miss states, or find outdated ones; write all former "
+                                     "names, the latest first:{}",
+                                     list)});
 }
 
 void compare_grains(Schema const& before, Schema const& now, std::vector<Difference>& all)
@@ -137,16 +141,17 @@ void compare_grains(Schema const& before, Schema const& now, std::vector<Differe
     if (name != before.name()) {
         all.push_back(
             {false, before.name(),
-             "is called `" + name + "` now; the old version will not see what the new one writes"});
+             fmt::format("is called `{}` now; the old version will not see what the new one writes",
+                         name)});
     }
     compare_names(before, now, all);
     Comparison keys;
     keys.compare(name, before.key(), now.key());
     if (keys.changes_bytes || std::ranges::any_of(keys.found, &Difference::loses_data)) {
         all.push_back({true, name,
-                       "its key has changed, from " + before.key().name() + " to " +
-                           now.key().name() +
-                           ": no stored state is found; keep the old grain beside a new one"});
+                       fmt::format("its key has changed, from {} to {}: no stored state would be "
+                                   "found; keep the old grain and add a new one",
+                                   before.key().name(), now.key().name())});
     }
     bool const migrates =
         std::ranges::any_of(now.facts.at("migrates").as_array(), [&](json::value const& from) {
@@ -163,8 +168,9 @@ void compare_grains(Schema const& before, Schema const& now, std::vector<Differe
         all.push_back(one);
     }
     if (now.revision() < before.revision()) {
-        all.push_back(
-            {true, name, "its revision falls: a later version would migrate its states again"});
+        all.push_back({true, name,
+                       "its revision is lower than before, so a later version would migrate its "
+                       "states again"});
     }
 }
 
@@ -179,9 +185,11 @@ std::vector<Difference> differences(json::array const& older, json::array const&
             return one.at("name") == old.at("name") || Schema{one}.was_called(name);
         });
         if (renamed == newer.end()) {
-            all.push_back({true, name,
-                           "is no longer stored; if it or its file was renamed, write @was(\"" +
-                               name + "\")"});
+            all.push_back(
+                {true, name,
+                 fmt::format(
+                     "is no longer stored; if it or its file was renamed, write @was(\"{}\")",
+                     name)});
         } else {
             compare_grains(Schema{old}, Schema{*renamed}, all);
         }

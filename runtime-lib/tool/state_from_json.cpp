@@ -4,6 +4,7 @@
 #include <set>
 
 #include <boost/algorithm/hex.hpp>
+#include <fmt/format.h>
 
 namespace janus::tool {
 
@@ -15,7 +16,8 @@ using detail::WireKind;
 void expect(bool holds, Type const& type, json::value const& value, std::string const& more = {})
 {
     if (!holds) {
-        throw Problem(text_of(value).substr(0, 60) + " is no " + type.name() + more);
+        throw Problem(
+            fmt::format("{} is not a valid {}{}", text_of(value).substr(0, 60), type.name(), more));
     }
 }
 
@@ -99,7 +101,7 @@ std::string sequence_of(Type const& type, json::value const& value)
         if (form == "map" || form == "set") {
             std::string key = form == "map" ? element_of(element.members()[0].type, one.at(0))
                                             : element_of(element, one);
-            expect(keys.insert(std::move(key)).second, type, value, ": a key stands twice");
+            expect(keys.insert(std::move(key)).second, type, value, ": a key appears twice");
         }
     }
     return bytes;
@@ -129,7 +131,7 @@ std::string body_of(Type const& type, json::value const& value)
         return record_of(type, value);
     }
     if (form != "union" && !type.is_sequence()) {
-        throw Problem("only a program can write a value of the type " + type.name());
+        throw Problem(fmt::format("only a program can write a value of the type {}", type.name()));
     }
     return form == "union" ? case_of(type, value) : sequence_of(type, value);
 }

@@ -6,6 +6,8 @@
 #include <fstream>
 #include <iostream>
 
+#include <fmt/format.h>
+
 #include "grain/schemas.hpp"
 #include "state_json.hpp"
 #include "store/checksum.hpp"
@@ -27,11 +29,11 @@ std::size_t for_each_row(Command const& command, std::ostream& report,
             if (found.status != StoreStatus::done) {
                 ++damaged;
                 json::value const parts = json_of_key(command.store.schema_of(key->type), key->key);
-                report << (command.as_json
-                               ? text_of({{"type", key->type},
-                                          {"key", parts},
-                                          {"problem", found.failure.text}})
-                               : key->type + ' ' + text_of(parts) + ": " + found.failure.text)
+                report << (command.as_json ? text_of({{"type", key->type},
+                                                      {"key", parts},
+                                                      {"problem", found.failure.text}})
+                                           : fmt::format("{} {}: {}", key->type, text_of(parts),
+                                                         found.failure.text))
                        << '\n';
             } else if (found.row.has_state) { // else it was erased meanwhile
                 visit(*key, found.row);
@@ -70,7 +72,7 @@ void read_dump(std::string const& path, std::function<void(DumpPage const&)> con
 {
     std::ifstream file(path);
     if (!file) {
-        throw Problem("cannot read '" + path + "'");
+        throw Problem(fmt::format("cannot read '{}'", path));
     }
     DumpPage page;
     std::size_t count = 0;
@@ -90,7 +92,7 @@ void read_dump(std::string const& path, std::function<void(DumpPage const&)> con
         }
     }
     if (!is_complete) {
-        throw Problem(path + ':' + std::to_string(count + 1) + ": the dump is damaged or cut off");
+        throw Problem(fmt::format("{}:{}: the dump is damaged or cut off", path, count + 1));
     }
 }
 

@@ -66,7 +66,7 @@ refused 'u8' set zoo.Pen north 7 visit '{"On":{"day":256}}'
 refused 'Fish' set zoo.Pen north 7 star.diet '"Fish"'
 refused 'JSON' set zoo.Pen north 7 keeper '{'
 refused "no field 'age'" set zoo.Pen north 7 star.age 1
-refused 'a word for each part' get zoo.Pen north
+refused 'one argument for each part' get zoo.Pen north
 refused 'nothing is stored' rm zoo.Pen south -7
 refused "no type 'Pen'" ls Pen
 refused 'neither a file nor a URL' ls --store 'host=db password=hunter2'

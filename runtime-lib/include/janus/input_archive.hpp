@@ -191,7 +191,7 @@ template <class T> void InputArchive::read_collection(Elements elements, T& targ
         fail("is damaged");
     }
     if (target.size() != elements.count) {
-        fail("has a key twice");
+        fail("has a duplicate key");
     }
 }
 
@@ -199,7 +199,7 @@ template <class T, std::size_t n>
 void InputArchive::read_array(Elements elements, std::span<T, n> target)
 {
     if (elements.count != target.size()) {
-        fail("has another number of elements than the program expects");
+        fail("has a different number of elements than the program expects");
     }
     for (T& element : target) {
         read_value(next_element(elements), element);

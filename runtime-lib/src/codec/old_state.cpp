@@ -1,5 +1,7 @@
 #include <janus/detail/codec/old_state.hpp>
 
+#include <fmt/format.h>
+
 namespace janus {
 
 std::string_view OldState::find(std::uint32_t tag) const
@@ -26,8 +28,9 @@ bool OldState::has(String const& name) const
 
 void OldState::refuse(std::string_view name)
 {
-    throw EscapedError(Error("StorageFailed", "the stored state has no field `" + String(name) +
-                                                  "` of the type that `migrate` reads"));
+    std::string const text =
+        fmt::format("the stored state has no field `{}` of the type that `migrate` reads", name);
+    throw EscapedError(Error("StorageFailed", String(text)));
 }
 
 } // namespace janus

@@ -1,6 +1,8 @@
 #include <janus/detail/codec/state_reader.hpp>
 #include <janus/detail/codec/state_writer.hpp>
 
+#include <fmt/format.h>
+
 namespace janus {
 
 namespace {
@@ -19,7 +21,7 @@ std::string_view kind_name(detail::WireKind kind)
     case Kind::float32:
         return "f32";
     case Kind::bytes:
-        return "a text, struct or collection";
+        return "a string, struct or collection";
     case Kind::null:
         return "null";
     case Kind::some:
@@ -66,7 +68,7 @@ std::string StateReader::place() const
     std::string text;
     for (Step const* step = step_; step != nullptr; step = step->outer) {
         if (step->element != Step::no_element) {
-            text.insert(0, '[' + std::to_string(step->element) + ']');
+            text.insert(0, fmt::format("[{}]", step->element));
         } else if (!step->name.empty()) {
             text.insert(0, '.' + std::string(step->name));
         }
@@ -79,30 +81,23 @@ void StateReader::fail(std::string_view what)
     if (!failed_) {
         failed_ = true;
         std::string const where = place();
-        reason_ = where.empty() ? "it" : '`' + where + '`';
-        reason_ += ' ';
-        reason_ += what;
+        reason_ = where.empty() ? fmt::format("it {}", what) : fmt::format("`{}` {}", where, what);
     }
 }
 
 void StateReader::fail_as(Kind stored, std::string_view wanted)
 {
-    std::string what = "is stored as ";
-    what += kind_name(stored);
-    what += ", the program wants ";
-    what += wanted;
-    fail(what);
+    fail(fmt::format("is stored as {}, but the program expects {}", kind_name(stored), wanted));
 }
 
 void StateReader::fail_to_fit(std::string_view wanted)
 {
-    fail("is stored as a number that does not fit into " + std::string(wanted));
+    fail(fmt::format("is stored as a number that does not fit into {}", wanted));
 }
 
 void StateReader::fail_in_length(std::size_t stored, std::size_t wanted)
 {
-    fail("has " + std::to_string(stored) + " elements, the program wants " +
-         std::to_string(wanted));
+    fail(fmt::format("has {} elements, but the program expects {}", stored, wanted));
 }
 
 bool StateReader::descend()

@@ -323,7 +323,7 @@ void deactivate_grain(Address grain)
 std::string encoded_key(Option<std::string> encoded)
 {
     if (encoded.is_none()) {
-        panic("P004", "the key of a grain nests too deep");
+        panic("P004", "the key of a grain is nested too deeply");
     }
     return *std::move(encoded);
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include <janus/codec.hpp>
 #include <janus/detail/codec/old_state.hpp>
 #include <janus/detail/grain/grain_activation.hpp>
@@ -30,9 +32,10 @@ std::string decoding_problem(StateReader const& reader, GrainLoad const& load,
         (lacking.empty() && type.unknown != Unknown::refuse)) {
         return reader.reason();
     }
-    return "it is of revision " + std::to_string(revision) +
-           (lacking.empty() ? "" : ", which has no `" + lacking + '`') +
-           ". Run the version that has written it, or restore a backup from before that";
+    return fmt::format("it is of revision {}{}. Run the version that wrote it, or restore a backup "
+                       "from before that version",
+                       revision,
+                       lacking.empty() ? "" : fmt::format(", which has no `{}`", lacking));
 }
 
 } // namespace
@@ -116,8 +119,8 @@ void GrainActivation::check_loaded()
     if (result.status == StoreStatus::done && !incarnation_->stored.load(result.row)) {
         result.status = StoreStatus::unavailable;
         result.failure = {
-            "a stored state is damaged: it is not what was written. Restore the store "
-            "from a backup.",
+            "a stored state is damaged: it differs from what was written. Restore the "
+            "store from a backup.",
             true};
     }
     if (result.status == StoreStatus::done) {
@@ -191,8 +194,9 @@ void GrainActivation::read_state(Grain& grain, StoreRow const& row)
     if (std::string const problem = decoding_problem(reader, *incarnation_->load, type_);
         !problem.empty()) {
         refusal_ = AskError{AskError::StorageFailed{false}};
-        throw EscapedError(Error("StorageFailed", "the stored state of " + String(type_.name) +
-                                                      " cannot be read: " + String(problem)));
+        std::string const message =
+            fmt::format("the stored state of {} cannot be read: {}", type_.name, problem);
+        throw EscapedError(Error("StorageFailed", String(message)));
     }
     report_unknown(reader);
     incarnation_->unknown = reader.take_unknown();
@@ -204,17 +208,17 @@ void GrainActivation::report_unknown(StateReader const& reader) const
     if (!reader.saw_unknown()) {
         return;
     }
-    std::string line = "the stored state of ";
-    line += type_.name;
-    line += " has fields that the program does not know; they are kept";
+    std::string line = fmt::format(
+        "the stored state of {} has fields that the program does not know; they are kept",
+        type_.name);
     if (reader.likely_rename().is_none()) {
         host_.report_once(LogLevel::info, std::move(line));
         return;
     }
     auto const& [place, name] = *reader.likely_rename();
-    std::string const field = (place.empty() ? "" : place + '.') + std::string(name);
-    line += ". Nothing is stored for `" + field + "`: if it had another name, write ";
-    line += "@was(\"that name\") before it";
+    line += fmt::format(". Nothing is stored for `{}{}{}`: if it had another name, write "
+                        "@was(\"that name\") before it",
+                        place, place.empty() ? "" : ".", name);
     host_.report_once(LogLevel::warning, std::move(line));
 }
 

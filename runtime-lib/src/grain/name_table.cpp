@@ -30,7 +30,7 @@ NameRecord& NameTable::find(GrainType const& type, std::string key)
         }
     }
     if (next_generation_ % range == range - 1) {
-        panic("P004", "this process has used two billion different grains; start it again");
+        panic("P004", "this process has used two billion different grains and must be restarted");
     }
     return add(type, {next_generation_++, 0, {}, std::move(key)});
 }

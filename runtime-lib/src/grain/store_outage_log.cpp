@@ -1,5 +1,7 @@
 #include "grain/store_outage_log.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::detail {
 
 void StoreOutageLog::begin(std::string const& grain, StoreFailure const& failure)
@@ -14,7 +16,7 @@ void StoreOutageLog::begin(std::string const& grain, StoreFailure const& failure
     }
     failing_ = failure.text;
     is_failing_.store(true, std::memory_order_relaxed);
-    log_.write(LogLevel::error, failure.text + ' ' + grain + " is the first to fail");
+    log_.write(LogLevel::error, fmt::format("{} {} is the first to fail", failure.text, grain));
 }
 
 // Other grains go on, so nobody can tell when this is over.
@@ -24,16 +26,20 @@ void StoreOutageLog::begin_for_row(std::string const& grain, StoreFailure const&
         return;
     }
     bool const is_last = named_.size() > max_named;
-    log_.write(LogLevel::error, failure.text + ' ' + grain + " fails" +
-                                    (is_last ? ", and no more grains are named" : ""));
+    log_.write(LogLevel::error,
+               fmt::format("{} {} fails{}", failure.text, grain,
+                           is_last ? "; further failing grains will not be listed" : ""));
 }
 
 void StoreOutageLog::report_end() noexcept
 {
     LockGuard const guard(lock_);
     if (is_failing_.exchange(false, std::memory_order_relaxed)) {
-        log_.write(LogLevel::warning, "the store works again; " + std::to_string(failures_) +
-                                          " activations and messages of grains have failed");
+        log_.write(
+            LogLevel::warning,
+            fmt::format(
+                "the store works again; {} grain activations and messages failed during the outage",
+                failures_));
         failing_.clear();
         failures_ = 0;
     }

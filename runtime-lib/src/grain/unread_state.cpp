@@ -6,6 +6,8 @@
 #include <tuple>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include <janus/codec.hpp>
 #include <janus/detail/grain/grain_activation.hpp>
 #include <janus/detail/message/actor_traits.hpp>
@@ -84,13 +86,13 @@ std::string hint_for(StoredType const& stored, GrainType const* now)
 {
     std::string const name(written_name(stored.name));
     if (now == nullptr) {
-        return "If the grain has another name now, write @was(\"" + name + "\") before it";
+        return fmt::format("If the grain has another name now, write @was(\"{}\") before it", name);
     }
     if (written_name(now->name) == name) {
-        return "It uses '" + std::string(now->name) + '\'';
+        return fmt::format("It uses '{}'", now->name);
     }
-    return "If that is '" + std::string(written_name(now->name)) + "' now, write @was(\"" + name +
-           "\") before that grain";
+    return fmt::format("If that is '{}' now, write @was(\"{}\") before that grain",
+                       written_name(now->name), name);
 }
 
 // As far as it can be told without the type.
@@ -107,24 +109,25 @@ std::string shown_key(std::string const& key)
 std::string warning_for(StoredType const& stored, std::vector<StoredType> const& all,
                         Types const& types)
 {
-    std::string const what = "the store has grains of type '" + stored.name + '\'';
     auto const known = std::find_if(types.begin(), types.end(), [&](GrainType const* type) {
         return has_name(*type, stored.name);
     });
     if (known == types.end()) {
         return stored.is_known_to_other_programs
                    ? std::string()
-                   : what + ", which this program does not know: their state is not read. " +
-                         hint_for(stored, renamed(stored, all, types));
+                   : fmt::format("the store has grains of type '{}', which this program does not "
+                                 "know: their state is not read. {}",
+                                 stored.name, hint_for(stored, renamed(stored, all, types)));
     }
     auto const key =
         std::find_if(stored.keys.begin(), stored.keys.end(),
                      [&](std::string const& one) { return (*known)->key_text(one).empty(); });
     return key == stored.keys.end() || (*known)->persist == Persist::never
                ? std::string()
-               : what + " under keys" + shown_key(*key) +
-                     ", which its key cannot be any more: their state is not read. Give the key "
-                     "its old type back, or keep the old grain beside a new one";
+               : fmt::format("the store has grains of type '{}' under keys{}, which no longer "
+                             "match the type of its key: their state is not read. Restore the "
+                             "former key type, or keep the old grain and add a new one",
+                             stored.name, shown_key(*key));
 }
 
 } // namespace

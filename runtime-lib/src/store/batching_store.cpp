@@ -3,6 +3,8 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
+
 namespace janus::detail {
 
 void BatchingStore::start()
@@ -55,8 +57,9 @@ void BatchingStore::due(std::int64_t from, std::int64_t until, std::size_t limit
 void BatchingStore::commit(StoreWrite write, Committed done)
 {
     if (write.bytes.size() > max_value_) {
-        std::string const text = "store '" + name_ + "': it cannot hold a state of more than " +
-                                 std::to_string(max_value_ >> 20) + " MiB. Split the grain.";
+        std::string const text =
+            fmt::format("store '{}': it cannot hold a state of more than {} MiB. Split the grain.",
+                        name_, max_value_ >> 20);
         return done({StoreStatus::unavailable, 0, {text, true}});
     }
     enqueue({.call = Call::commit, .write = std::move(write), .committed = std::move(done)});
@@ -111,9 +114,9 @@ void BatchingStore::report(Requests requests) const
     for (Request& request : requests) {
         if (request.commit_result.status == StoreStatus::conflict) {
             request.commit_result.failure = {
-                "store '" + name_ +
-                    "': somebody else has written a grain that is awake "
-                    "here, or the store has lost writes.",
+                fmt::format("store '{}': another process has written a grain that is active here, "
+                            "or the store has lost writes.",
+                            name_),
                 true};
         }
         if (request.loaded) {

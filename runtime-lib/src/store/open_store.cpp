@@ -1,6 +1,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include <fmt/format.h>
 #include <pwd.h>
 #include <unistd.h>
 
@@ -24,7 +25,7 @@ std::filesystem::path state_folder()
         home = entry ? entry->pw_dir : nullptr;
     }
     if (!home) {
-        throw StoreError("no place for the store: neither XDG_STATE_HOME nor HOME is set\n"
+        throw StoreError("cannot choose a default store: neither XDG_STATE_HOME nor HOME is set\n"
                          "Name a file with --store PATH, or use --store memory.");
     }
     return std::filesystem::path(home) / ".local" / "state";
@@ -36,9 +37,9 @@ std::string default_path(std::string const& program)
     std::error_code error;
     std::filesystem::create_directories(folder, error);
     if (error) {
-        throw StoreError("cannot make the folder '" + folder.string() +
-                         "' for the store: " + error.message() +
-                         "\nName a file with --store PATH, or use --store memory.");
+        throw StoreError(fmt::format("cannot create the folder '{}' for the store: {}\n"
+                                     "Name a file with --store PATH, or use --store memory.",
+                                     folder.string(), error.message()));
     }
     return (folder / "store.db").string();
 }

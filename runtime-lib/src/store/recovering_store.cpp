@@ -6,7 +6,8 @@ namespace janus::detail {
 
 namespace {
 
-constexpr char const* recovering = "a standby has taken over; the nodes write back what it lacks.";
+constexpr char const* recovering =
+    "a standby has taken over, and the nodes are writing back the commits that it lacks.";
 
 } // namespace
 

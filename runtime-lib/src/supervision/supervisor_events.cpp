@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/actor_traits.hpp>
 
 #include "actor/cold_state.hpp"
@@ -234,11 +236,8 @@ void SupervisorBody::announce_restart(ChildRecord const& child)
 
 void SupervisorBody::give_up(std::string_view why)
 {
-    std::string line = "supervisor ";
-    line += shown_name(name_);
-    line += ": ";
-    line += why;
-    cell().runtime->log().write(LogLevel::error, line);
+    cell().runtime->log().write(LogLevel::error,
+                                fmt::format("supervisor {}: {}", shown_name(name_), why));
     trace(TraceEvent::Kind::gave_up, nullptr, nullptr, why);
     if (is_root()) {
         cell().runtime->root_failed();

@@ -1,5 +1,7 @@
 #include <janus/supervisor.hpp>
 
+#include <fmt/format.h>
+
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "message/runtime.hpp"
@@ -131,7 +133,7 @@ Address started_child(ReplySlotOf<Address> const& slot, String const& id)
 
 void panic_no_child(String const& id)
 {
-    panic("", "the supervisor has no child " + id.to_std());
+    panic("", fmt::format("the supervisor has no child {}", id.view()));
 }
 
 Task<SupervisorRef> start_and_wait(std::unique_ptr<Supervisor> supervisor, std::string_view name)

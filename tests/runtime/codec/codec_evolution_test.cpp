@@ -212,7 +212,7 @@ TEST_CASE("an error names the field and both types", "[codec]")
 {
     std::string const lines = stored(OldList{{{"cup", 300}}});
     CHECK(why_not<WrongList>(lines) ==
-          "`lines[0].count` is stored as i64, the program wants String");
+          "`lines[0].count` is stored as i64, but the program expects String");
     List<std::tuple<String, std::int64_t>> const pairs{{"a", 1}, {"b", 300}};
     struct Pairs {
         List<std::tuple<String, std::int64_t>> lines;

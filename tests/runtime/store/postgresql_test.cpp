@@ -66,7 +66,7 @@ TEST_CASE("a beat that waits for ever leaves no connection behind", "[store][tim
         return wait_for(result.get_future()).failure;
     };
     server.tell("sql", "ALTER TABLE janus_heartbeats ADD CHECK (pg_sleep(600) IS NOT NULL)");
-    CHECK_THAT(fault_of_beat(), ContainsSubstring("has not answered"));
+    CHECK_THAT(fault_of_beat(), ContainsSubstring("has not responded"));
     std::promise<TableResult> read;
     table->exchange({}, [&](TableResult found) { read.set_value(found); });
     CHECK(wait_for(read.get_future()).failure == "");

@@ -59,7 +59,7 @@ TEST_CASE("a file that is no database is refused and stays as it is", "[store][s
     write_file(path, content);
     std::string const text = refusal(path);
     CHECK(says(text, path));
-    CHECK(says(text, "no SQLite database"));
+    CHECK(says(text, "not an SQLite database"));
     CHECK(says(text, "--store"));
     CHECK(read_file(path) == content);
 }
@@ -120,7 +120,7 @@ TEST_CASE("folders and missing folders are refused", "[store][sqlite]")
     TemporaryFolder const folder;
     CHECK(says(refusal(folder.file("")), "it is a folder"));
     CHECK(says(refusal(folder.file("absent/store.db")), "there is no folder"));
-    CHECK(says(refusal("/dev/null"), "no regular file"));
+    CHECK(says(refusal("/dev/null"), "not a regular file"));
 }
 
 TEST_CASE("a file without permission is refused", "[store][sqlite]")

@@ -18,7 +18,8 @@ std::string hint_for(PostgresError const& error)
         return "Set it to on, for the server or for this user.";
     }
     if (error.state == "26000" || error.state == "42P05") {
-        return "A pooler seems to swap connections: use its session mode, or the server itself.";
+        return "A pooler seems to run in transaction mode; use its session mode, or connect "
+               "directly.";
     }
     return error.state == "53100" ? "Free some space on the server." : "See the server's log.";
 }

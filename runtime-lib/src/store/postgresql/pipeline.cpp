@@ -151,7 +151,7 @@ void Pipeline::wait_for_result()
         pollfd socket{pq().socket(connection),
                       static_cast<short>(unsent ? POLLIN | POLLOUT : POLLIN), 0};
         if (::poll(&socket, 1, timeout_ms) == 0) {
-            throw PostgresError("the server has not answered for 10 seconds");
+            throw PostgresError("the server has not responded for 10 seconds");
         }
         check(pq().consumeInput(connection) == 1);
     }
@@ -183,7 +183,7 @@ std::vector<Pipeline::Rows> Pipeline::run()
         }
         results.push_back(rows);
     }
-    throw PostgresError(error ? error->what() : "the connection is out of step");
+    throw PostgresError(error ? error->what() : "the connection is out of sync");
 }
 
 } // namespace janus::detail

@@ -3,6 +3,8 @@
 
 #include <optional>
 
+#include <fmt/format.h>
+
 #include "seams/threads.hpp"
 #include "store/batching_store.hpp"
 #include "store/postgresql/batch.hpp"
@@ -30,7 +32,7 @@ public:
         : BatchingStore(url_without_passwords(url), std::size_t{256} << 20), url_(url)
     {
         auto const refuse = [this](std::string const& why, std::string const& hint) {
-            throw StoreError("cannot use store '" + name() + "': " + why + "\n" + hint);
+            throw StoreError(fmt::format("cannot use store '{}': {}\n{}", name(), why, hint));
         };
         try {
             reject_transaction_pooler(server_.emplace(url), url);
@@ -110,7 +112,8 @@ private:
                 if (timeline_ < wanted_timeline_) {
                     server_.reset();
                 }
-                return fail(requests, {"store '" + name() + "': a standby has taken over."}, false);
+                return fail(requests,
+                            {fmt::format("store '{}': a standby has taken over.", name())}, false);
             }
             is_sent = true;
             Batch(*server_, owner_).run(requests);

@@ -13,13 +13,13 @@ constexpr int process_bits = 22; // all that Linux uses
 void prepare_statements(Pipeline& server)
 {
     server.prepare("claim", R"(
-        WITH c(type, key, heir, owner, epoch, spares) AS (
+        WITH c(type, key, new_owner, owner, epoch, spares) AS (
             SELECT * FROM unnest($1::text[], $2::bytea[], $3::int8[], $4::int8[], $5::int8[],
                                  $6::int8[])),
         made AS (INSERT INTO janus_grains (type, key, owner)
-                 SELECT type, key, heir FROM c WHERE owner = 0 AND epoch = 0
+                 SELECT type, key, new_owner FROM c WHERE owner = 0 AND epoch = 0
                  ON CONFLICT DO NOTHING RETURNING type, key),
-        taken AS (UPDATE janus_grains g SET owner = c.heir, epoch = g.epoch + 1 FROM c
+        taken AS (UPDATE janus_grains g SET owner = c.new_owner, epoch = g.epoch + 1 FROM c
                   WHERE g.type = ANY (ARRAY[c.type]) AND g.key = c.key AND g.owner = c.owner
                       AND g.epoch = c.epoch
                       AND (c.spares = 0 OR pg_try_advisory_xact_lock_shared(c.owner))
@@ -107,7 +107,7 @@ void reject_transaction_pooler(Pipeline& server, std::string const& url)
         return;
     }
     if (Pipeline other(url); backend_of(other) == own || backend_of(server) != own) {
-        throw PostgresError("its sessions do not keep their connection", "26000");
+        throw PostgresError("a session does not stay on one server connection", "26000");
     }
 }
 

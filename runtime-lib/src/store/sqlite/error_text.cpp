@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include <fmt/format.h>
 #include <sqlite3.h>
 
 namespace janus::detail {
@@ -18,7 +19,7 @@ Explanation explain_system_error(SqliteError const& error)
         return {"its file has reached the limit on file sizes",
                 "Raise the limit (`ulimit -f`, `LimitFSIZE=` of systemd)."};
     default:
-        return {std::string(error.what()) + ": " + std::strerror(error.system_error()),
+        return {fmt::format("{}: {}", error.what(), std::strerror(error.system_error())),
                 "Check the disk, or choose another file with --store PATH."};
     }
     return {error.what(), "Choose another file with --store PATH, or --store memory."};
@@ -30,14 +31,14 @@ Explanation explain(SqliteError const& error)
 {
     switch (error.code()) {
     case SQLITE_NOTADB:
-        return {"the file is no SQLite database",
+        return {"the file is not an SQLite database",
                 "It was not changed. Choose another file with --store PATH, or --store memory."};
     case SQLITE_CORRUPT:
         return {"the file is damaged",
                 "Restore it from a backup, or choose another file with --store PATH."};
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
-        return {"another program holds it locked",
+        return {"it is locked by another program",
                 "Stop that program, or choose another file with --store PATH."};
     case SQLITE_READONLY:
     case SQLITE_PERM:
@@ -47,7 +48,7 @@ Explanation explain(SqliteError const& error)
                 "Check the permissions of the file and of its folder, or choose another file with "
                 "--store PATH."};
     case SQLITE_TOOBIG:
-        return {"it cannot hold " + std::string(error.what()), "Split the grain."};
+        return {fmt::format("it cannot hold the state: {}", error.what()), "Split the grain."};
     case SQLITE_FULL:
         return {"the disk is full", "Free some space, or choose another disk with --store."};
     default:
@@ -58,7 +59,7 @@ Explanation explain(SqliteError const& error)
 std::string log_line_for(std::string const& path, SqliteError const& error)
 {
     Explanation const explained = explain(error);
-    return "store '" + path + "': " + explained.why + ". " + explained.hint;
+    return fmt::format("store '{}': {}. {}", path, explained.why, explained.hint);
 }
 
 } // namespace janus::detail

@@ -6,6 +6,7 @@
 #include <system_error>
 #include <vector>
 
+#include <fmt/format.h>
 #include <sqlite3.h>
 #include <unistd.h>
 
@@ -23,7 +24,7 @@ constexpr std::int64_t format_version = 2;
 
 [[noreturn]] void refuse(std::string const& path, std::string const& why, std::string const& hint)
 {
-    throw StoreError("cannot use store '" + path + "': " + why + "\n" + hint);
+    throw StoreError(fmt::format("cannot use store '{}': {}\n{}", path, why, hint));
 }
 
 [[noreturn]] void refuse(std::string const& path, SqliteError const& error)
@@ -41,11 +42,11 @@ std::string const& checked_path(std::string const& path)
         refuse(path, "it is a folder", "Name a file with --store PATH.");
     }
     if (!fs::is_directory(folder, error)) {
-        refuse(path, "there is no folder '" + folder.string() + "'",
+        refuse(path, fmt::format("there is no folder '{}'", folder.string()),
                "Create the folder, or choose another file with --store PATH.");
     }
     if (fs::exists(path, error) && !fs::is_regular_file(path, error)) {
-        refuse(path, "it is no regular file", "Name a file with --store PATH.");
+        refuse(path, "it is not a regular file", "Name a file with --store PATH.");
     }
     int const wanted = fs::exists(path, error) ? R_OK | W_OK : F_OK;
     if (::access(path.c_str(), wanted) != 0 && errno != ENOENT) {
@@ -53,7 +54,7 @@ std::string const& checked_path(std::string const& path)
                "Check the permissions of the file, or choose another one with --store PATH.");
     }
     if (::access(folder.c_str(), W_OK) != 0) {
-        refuse(path, "its folder cannot be written to: " + std::string(std::strerror(errno)),
+        refuse(path, fmt::format("its folder cannot be written to: {}", std::strerror(errno)),
                "Check the permissions of the folder, or choose another file with --store PATH.");
     }
     // File locks and shared memory do not work between machines.
@@ -73,7 +74,7 @@ try : connection_(checked_path(path)), lock_((prepare(path), path + ".processes"
 } catch (SqliteError const& error) {
     refuse(path, error);
 } catch (std::system_error const& error) {
-    refuse(path, std::string("cannot make its file of processes: ") + error.what(),
+    refuse(path, fmt::format("cannot create its lock file: {}", error.what()),
            "Check the permissions of the folder, or choose another file with --store PATH.");
 }
 
@@ -89,11 +90,12 @@ void StoreFile::prepare(std::string const& path)
                "It was not changed. Choose another file with --store PATH.");
     }
     if (version > format_version) {
-        refuse(path,
-               "it was written by a newer Janus (store format " + std::to_string(version) +
-                   ", this program knows " + std::to_string(format_version) + ")",
-               "It was not changed. Build the program with that Janus, or choose another file with "
-               "--store PATH.");
+        refuse(
+            path,
+            fmt::format("it was written by a newer Janus (store format {}, this program knows {})",
+                        version, format_version),
+            "It was not changed. Build the program with that Janus, or choose another file with "
+            "--store PATH.");
     }
     use_write_ahead_log();
     connection_.run("PRAGMA synchronous=FULL");
@@ -170,9 +172,8 @@ void StoreFile::upgrade_to_pieces(std::string const& path)
     SqliteStatement all(connection_, "SELECT number, process_id FROM processes");
     while (all.step()) {
         if (others.is_held(all.number(0))) {
-            refuse(path,
-                   "process " + std::to_string(all.number(1)) + " uses it with an older Janus",
-                   "It was not changed. Stop that process; the next start carries the store over.");
+            refuse(path, fmt::format("process {} uses it with an older Janus", all.number(1)),
+                   "It was not changed. Stop that process; the next start upgrades the store.");
         }
     }
     connection_.run("ALTER TABLE grains ADD COLUMN checksum INTEGER NOT NULL DEFAULT 0");

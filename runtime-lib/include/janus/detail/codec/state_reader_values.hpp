@@ -282,7 +282,7 @@ template <class T> void StateReader::read_sequence(std::string_view body, T& val
         bool const is_new = made.len() != count;
         // Without a field that the program does not know, two elements of a set can be one.
         if (!is_new && !(detail::SetShape<T> && saw_unknown_)) {
-            fail("has a key twice");
+            fail("has a duplicate key");
         }
         count = made.len();
         return is_new;
@@ -305,7 +305,7 @@ template <class T> void StateReader::read_ordered(std::string_view body, T& valu
     }
     value = T::from(stored);
     if (value.len() != stored.len()) {
-        fail("has a key twice");
+        fail("has a duplicate key");
     }
 }
 
