@@ -1,4 +1,5 @@
-// `janusc cert`: an authority and a certificate for trying TLS between nodes.
+// `janusc cert` creates a certificate authority and a node certificate for trying out TLS between
+// nodes.
 
 #include <filesystem>
 #include <iostream>
@@ -22,7 +23,7 @@ struct Identity {
 };
 using Extensions = std::initializer_list<std::pair<int, std::string>>;
 
-// Without an authority it signs itself.
+// If `authority` is null, the certificate is self-signed.
 Identity new_identity(char const* name, int days, Identity const* authority, Extensions extensions)
 {
     Identity const made{{EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"), &EVP_PKEY_free},
@@ -31,7 +32,7 @@ Identity new_identity(char const* name, int days, Identity const* authority, Ext
     X509* const certificate = made.certificate.get();
     X509_set_version(certificate, X509_VERSION_3);
     ASN1_INTEGER_set_uint64(X509_get_serialNumber(certificate), detail::RealRandom().next());
-    X509_time_adj_ex(X509_getm_notBefore(certificate), -1, 0, nullptr); // clocks differ
+    X509_time_adj_ex(X509_getm_notBefore(certificate), -1, 0, nullptr); // allows for clock skew
     X509_time_adj_ex(X509_getm_notAfter(certificate), days, 0, nullptr);
     std::unique_ptr<X509_NAME, decltype(&X509_NAME_free)> const subject(X509_NAME_new(),
                                                                         X509_NAME_free);

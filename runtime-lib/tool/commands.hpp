@@ -1,6 +1,5 @@
 #pragma once
-// The commands of `janusc state`. Each prints its result and gives the exit code, or throws
-// Problem.
+// The commands of the tool. Each prints its result and returns the exit code, or throws Problem.
 
 #include "open_store.hpp"
 
@@ -8,7 +7,7 @@ namespace janus::tool {
 
 struct Command {
     OpenStore& store;
-    std::span<std::string const> words; // behind its name; at least as many as it needs
+    std::span<std::string const> words; // the arguments; their number has been checked
     bool as_json;
 };
 
@@ -34,12 +33,13 @@ int evict_node(Command const& command);
 int pause_rebalancing(Command const& command);
 int resume_rebalancing(Command const& command);
 
-// `janusc cert`. An authority that is in the folder already signs the new certificate.
+// Implements `janusc cert`. If the folder already has an authority, it signs the new certificate.
 int make_certificates(std::string const& cluster, std::string const& folder);
 
-// TYPE KEY...: a word for each part. Without a schema a part is a number if it looks like one.
+// Encodes the arguments TYPE KEY..., which have one word for each part of the key. Without a
+// schema, a part is a number if it looks like one.
 StoreKey key_of(Schema const& schema, std::span<std::string const> words);
-// An array of its parts; the bytes in hexadecimal if they are no key.
+// Returns the parts of a key as an array, or its bytes in hexadecimal if it cannot be decoded.
 json::value json_of_key(Schema const& schema, std::string const& key);
 
 } // namespace janus::tool

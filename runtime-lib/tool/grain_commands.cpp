@@ -1,4 +1,4 @@
-// The commands about single grains.
+// The commands of `janusc state` that list, show, change and remove single grains.
 
 #include "commands.hpp"
 

@@ -1,5 +1,5 @@
-// janus-state: what `janusc state`, `cluster`, `cert` and `janusc schema diff` become, since the
-// transpiler itself knows nothing of the runtime. They have read the options:
+// janus-state implements `janusc state`, `cluster`, `cert` and `schema diff`. It is a separate
+// program because the transpiler does not link the runtime. janusc parses the options and runs:
 //
 //   janus-state text|json ACTION WORD...      the store is in JANUS_STORE
 //   janus-state text|json diff OLD.json NEW.json

@@ -16,7 +16,7 @@ namespace janus::tool {
 
 namespace {
 
-// Makes `call(i, done)` for each i at once, and waits for all.
+// Starts `call(i, done)` for every i, and then waits for all results.
 template <class Result, class Call> std::vector<Result> all_at_once(std::size_t count, Call call)
 {
     auto const promises = std::make_shared<std::vector<std::promise<Result>>>(count);
@@ -35,7 +35,7 @@ template <class Result> Result& succeeded(Result& result)
     return result.status == StoreStatus::done ? result : throw Problem(result.failure.text);
 }
 
-// Folds its changes in; false if it is damaged.
+// Folds the row's changes into its snapshot. Returns false if the row is damaged.
 bool fold_and_verify(StoreKey const& key, StoreRow& row)
 {
     return key.type == detail::schema_type ? row.checksum == detail::checksum_of(row.bytes)

@@ -1,6 +1,6 @@
 #pragma once
-// OpenStore: a store as a tool uses it, beside running programs: calls wait, and go to the engine a
-// page at a time. Members throw Problem where the store fails.
+// OpenStore gives the tool blocking access to a store that running programs may be using. It sends
+// requests one page at a time. Its methods throw Problem if the store fails.
 
 #include <functional>
 #include <span>
@@ -16,29 +16,30 @@ class OpenStore {
 public:
     using Keys = std::span<StoreKey const>;
 
-    // Makes no file unless told to. Throws StoreError.
+    // Creates a missing file only if `may_create`. Throws Problem or StoreError.
     OpenStore(std::string const& where, bool may_create);
 
-    // The keys of all rows with state, or of those of one type.
+    // Visits the keys of the rows of `type` that have state. An empty `type` means all types.
     void for_each_page(std::string const& type, std::function<void(Keys)> const& visit);
-    // Each as one snapshot. A row that is damaged has failed, with a fault `is_row_specific`.
+    // Reads each row as one snapshot. A damaged row yields a result with a row-specific failure.
     std::vector<LoadResult> read(Keys keys);
     StoreRow read(StoreKey const& key);
-    // Makes this process their owner, until it ends. Refused if a program is.
+    // Makes this process the owner of the rows until it ends. Throws if a running program owns one.
     std::vector<StoreRow> own(Keys keys);
-    // Rows that `own` gave, changed.
+    // Writes changed copies of rows that `own` has returned.
     void write(Keys keys, std::span<StoreRow const> rows);
 
     detail::TableResult exchange(detail::TableRequest request);
 
-    // The newest one.
+    // Returns the newest schema of the type.
     Schema schema_of(std::string const& type);
-    // The row is that of a grain that was renamed (`@was`), and then erased under its later name.
+    // Returns true if the row belongs to a grain that was renamed (`@was`), and then erased under
+    // its new name.
     bool is_erased_later(StoreKey const& key, StoreRow const& older);
 
 private:
     std::unique_ptr<Store> store_;
-    std::unique_ptr<detail::MemberTable> members_; // once it is needed
+    std::unique_ptr<detail::MemberTable> members_; // opened on first use
     std::vector<Schema> schemas_;                  // the newest first
 };
 

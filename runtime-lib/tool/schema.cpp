@@ -23,7 +23,7 @@ json::value parse(std::string_view text)
     return value;
 }
 
-// As Janus prints it: Boost writes 1.5E0.
+// Formats JSON as Janus does, because Boost would write 1.5 as 1.5E0.
 std::string text_of(json::value const& value)
 {
     std::string const text = detail::as_utf8(json::serialize(value));

@@ -1,6 +1,7 @@
 #pragma once
-// Schema: the names and types in the state of one kind of grain, read from the JSON that `janusc`
-// writes (transpiler/semantics/program/schema.hpp says how). Members throw where that is malformed.
+// Schema describes the names and types in the state of one grain type. It reads the JSON that
+// `janusc` writes, which transpiler/semantics/program/schema.hpp specifies. Methods throw if that
+// JSON is malformed.
 
 #include <optional>
 #include <stdexcept>
@@ -15,12 +16,12 @@ namespace janus::tool {
 
 namespace json = boost::json;
 
-// Ends the tool: what is wrong, and what to do.
+// An error that ends the tool. Its message says what is wrong and what to do.
 struct Problem : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-// Throws Problem.
+// Throws Problem if the text is not valid JSON.
 json::value parse(std::string_view text);
 std::string text_of(json::value const& value);
 inline std::string string_of(json::value const& value)
@@ -32,24 +33,26 @@ struct Member;
 
 class Type {
 public:
-    // Of which nothing is known.
+    // Creates an unknown type.
     Type() = default;
-    // `types` are the declared ones; both outlive it.
+    // `types` holds the definitions of named types. Both arguments must outlive this object.
     Type(json::value const& written, json::object const& types);
 
-    // "i64", "String", "list", "struct" …; "unknown".
+    // Returns the kind of type, such as "i64", "String", "list", "struct" or "unknown".
     std::string form() const;
     bool is_sequence() const;
-    // Of an integer, else 0.
+    // Returns the width of an integer type, or 0 for other types.
     int bits() const;
-    // As Janus writes it, roughly.
+    // Returns the name for messages, which is close to Janus syntax.
     std::string name() const;
     detail::WireKind kind() const;
 
-    // Of an option or a sequence; of a map, the tuple of key and value.
+    // Returns the element type of an option or a sequence. For a map, that is the tuple of key and
+    // value.
     Type element() const { return {definition_->at(1), *types_}; }
     std::size_t length() const { return definition_->at(2).to_number<std::size_t>(); }
-    // The fields of a struct or tuple, the cases of a union, the values of an enum or of flags.
+    // Returns the fields of a struct or tuple, the cases of a union, or the values of an enum or
+    // flags.
     std::vector<Member> const& members() const;
 
 private:
@@ -61,16 +64,16 @@ private:
 
 struct Member {
     std::string name;
-    std::int64_t tag; // or value
+    std::int64_t tag; // for an enum or flags, the numeric value
     Type type;
 };
 
-// Null if there is none.
+// These return null if there is no such member.
 Member const* member_with(Type const& type, std::int64_t tag);
 Member const* member_named(Type const& type, std::string_view name);
 
 struct Schema {
-    json::value facts; // null: the store does not know the type
+    json::value facts; // null if the store has no schema for the type
 
     std::string name() const { return string_of(facts.at("name")); }
     bool was_called(std::string_view older) const

@@ -18,11 +18,11 @@ bool is_wider(Type const& before, Type const& now)
            (before.form() == "f32" && now.form() == "f64");
 }
 
-// By the rules of StateReader.
+// Compares two types by the compatibility rules of StateReader.
 class Comparison {
 public:
     std::vector<Difference> found;
-    bool changes_bytes = false; // of some value that both can hold
+    bool changes_bytes = false; // a value that both types can hold is encoded differently
 
     void compare(std::string const& place, Type const& before, Type const& now)
     {
@@ -52,7 +52,7 @@ private:
             return compare(place + (now.is_sequence() ? "[]" : ""), before.element(),
                            now.element());
         }
-        // A declared type is reported once, where it is met first; it may contain itself.
+        // A named type is compared only where it first appears, because it may be recursive.
         bool const is_declared = now.form() != "tuple" && now.name() != now.form();
         if (!is_declared || seen_.insert({before.name(), now.name()}).second) {
             compare_members(place, before, now);
@@ -103,7 +103,7 @@ private:
     std::set<std::pair<std::string, std::string>> seen_;
 };
 
-// A grain is found under the first of its names that has a row.
+// Returns the names in the order in which an activation looks for a row.
 std::vector<std::string> names_of(Schema const& schema)
 {
     std::vector<std::string> names{schema.name()};

@@ -1,17 +1,18 @@
 #pragma once
-// What a new version of a program would read differently of what an old one has stored.
+// Compares the schemas of two versions of a program, and reports how the new version would read the
+// state that the old version has stored.
 
 #include "schema.hpp"
 
 namespace janus::tool {
 
 struct Difference {
-    bool loses_data; // or reads it wrongly, or not at all
+    bool loses_data; // stored data would be lost, misread or unreadable
     std::string place;
     std::string text;
 };
 
-// Both are arrays of schemas.
+// Both arguments are arrays of schemas.
 std::vector<Difference> differences(json::array const& older, json::array const& newer);
 
 } // namespace janus::tool

@@ -1,8 +1,9 @@
 #pragma once
-// Stored values as JSON and back, by their schema. The forms are those of `json.stringify`; a map
-// whose keys are no strings is an array of pairs, bytes are hexadecimal, durations nanoseconds, and
-// what JSON has no number for is a string. Fields that the schema lacks are called "#TAG". All
-// throw Problem.
+// Converts stored values to JSON and back, guided by their schema. The JSON is that of
+// `json.stringify`, with these additions. A map whose keys are not strings is an array of pairs.
+// Bytes are hexadecimal, durations are nanoseconds, and numbers that JSON cannot represent are
+// strings. Fields that the schema lacks are named "#TAG". All functions throw Problem on invalid
+// input.
 
 #include "schema.hpp"
 
@@ -10,7 +11,7 @@ namespace janus::tool {
 
 json::value json_of_record(Type const& type, std::string_view fields);
 
-// The field with its key.
+// Returns the encoded field, including its key.
 std::string field_of_json(std::int64_t tag, Type const& type, json::value const& value);
 
 std::string hexadecimal(std::string_view bytes);

@@ -1,5 +1,5 @@
-// The commands about a whole store. A dump is a line of JSON for each row, and a last one that
-// counts them; bytes are hexadecimal.
+// The commands of `janusc state` that work on a whole store. A dump has one line of JSON for each
+// row, and a last line with the number of rows. Bytes are written in hexadecimal.
 
 #include "commands.hpp"
 
@@ -18,7 +18,7 @@ namespace {
 
 using Keys = OpenStore::Keys;
 
-// Names the damaged rows on `report` and gives their number; the others are visited.
+// Visits the intact rows, reports the damaged ones to `report`, and returns how many are damaged.
 std::size_t for_each_row(Command const& command, std::ostream& report,
                          std::function<void(StoreKey const&, StoreRow const&)> const& visit)
 {
@@ -35,7 +35,7 @@ std::size_t for_each_row(Command const& command, std::ostream& report,
                                            : fmt::format("{} {}: {}", key->type, text_of(parts),
                                                          found.failure.text))
                        << '\n';
-            } else if (found.row.has_state) { // else it was erased meanwhile
+            } else if (found.row.has_state) { // a row without state was erased after the listing
                 visit(*key, found.row);
             }
             ++key;
@@ -48,7 +48,7 @@ struct DumpPage {
     std::vector<StoreKey> keys;
     std::vector<StoreRow> rows;
 
-    // False if the line is damaged.
+    // Returns false if the line's checksum is wrong.
     bool add(json::value const& line)
     {
         StoreKey const& key = keys.emplace_back(
@@ -124,7 +124,7 @@ int dump(Command const& command)
     std::size_t count = 0;
     std::size_t const damaged =
         for_each_row(command, std::cerr, [&](StoreKey const& key, StoreRow const& row) {
-            if (command.store.is_erased_later(key, row)) { // a restore would bring it back
+            if (command.store.is_erased_later(key, row)) { // a restore would undo the erase
                 return;
             }
             ++count;
@@ -141,10 +141,10 @@ int dump(Command const& command)
     return damaged == 0 ? 0 : 1;
 }
 
-// It never overwrites a state, so it can be repeated after an interruption.
+// A restore never overwrites existing state, so it can be repeated after an interruption.
 int restore(Command const& command)
 {
-    read_dump(command.words[0], [](DumpPage const&) {}); // all of it, before anything is written
+    read_dump(command.words[0], [](DumpPage const&) {}); // validates the dump before any write
     std::size_t grains = 0;
     std::size_t restored = 0;
     read_dump(command.words[0], [&](DumpPage const& page) {

@@ -1,6 +1,6 @@
 #pragma once
-// encode(value) and decode<T>(bytes): the stored and wire form of any value that can be stored.
-// Decoding foreign bytes is safe. Any thread may use them.
+// Converts values to and from the binary format that the store and the network use. It is safe to
+// decode untrusted bytes. Any thread may call these functions.
 
 #include <string>
 #include <string_view>
@@ -11,7 +11,7 @@
 
 namespace janus {
 
-// Null if the value nests deeper than 64 levels.
+/// Returns the encoding of `value`, or `none` if the value nests deeper than 64 levels.
 template <class T> Option<std::string> encode(T const& value)
 {
     StateWriter writer;
@@ -19,7 +19,8 @@ template <class T> Option<std::string> encode(T const& value)
     return writer.failed() ? Option<std::string>() : Option<std::string>(writer.take());
 }
 
-// Null if the bytes are no encoding of a T.
+/// Decodes the result of `encode`. Returns `none` if `bytes` is not a valid encoding of a `T`, or
+/// if it contains a field that `T` does not have.
 template <class T> Option<T> decode(std::string_view bytes, Unknown policy = Unknown::skip)
 {
     StateReader reader(bytes, policy);

@@ -1,8 +1,8 @@
 #pragma once
-// Grains: actors with an identity and stored state. `grain<T>(key…)` names one without activating
-// it; its first message does, and after some idle time it goes back to the store. A turn that
-// changed the state is stored before anything it sent or answered leaves. Inside actors and `main`;
-// from C++ threads use `ActorSystem::grain`.
+// A grain is an actor with an identity and stored state. Its first message activates it, and it is
+// deactivated after it has been idle for some time. When a turn changes the state, the new state is
+// stored before any message or reply of that turn leaves. Call these functions from an actor or
+// from `main`. Other threads use `ActorSystem::grain`.
 
 #include <cstdint>
 #include <string>
@@ -25,11 +25,12 @@ namespace detail {
 
 void activate_grain(Address grain);
 void deactivate_grain(Address grain);
-// Encoded keys, see `grain_keys`. `after` is one, or empty; `fits` says which the program can read.
+// Implements `grain_keys` on encoded keys. `after` is an encoded key, or empty to start at the
+// beginning. Keys for which `fits` returns false are skipped.
 Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string after,
                                       std::int64_t limit, bool (*fits)(std::string_view key));
 
-// `Key` is the tuple of a grain's parameters; `K` the same, or its only part.
+// `Key` is the tuple of a grain's parameters. `K` is that tuple too, or its only element.
 template <class K, class Key>
 Task<Result<List<K>>> keys_as(String type, String prefix, Option<K> after, std::int64_t limit)
 {
@@ -58,16 +59,18 @@ ActorRef<typename actor_traits<T>::message> grain_in(Runtime& runtime, Parts&&..
 
 } // namespace detail
 
+/// Returns a reference to the grain of class `T` whose key consists of `parts`. This does not
+/// activate the grain. Panics if the key nests deeper than 64 levels.
 template <class T, class... Parts> auto grain(Parts&&... parts)
 {
     return detail::grain_in<T>(detail::current_runtime(), std::forward<Parts>(parts)...);
 }
 
-// `lookup(Account, "customers", "ann")` names the grain with this key: the same name is another
-// grain in another namespace.
+/// Returns the key of the grain `name` in the namespace `space`, as in `lookup(Account,
+/// "customers", "ann")`. Different pairs always yield different keys.
 String key_in_namespace(String const& space, String const& name);
 
-// The same, and wakes it up without a message.
+/// Returns a reference as `grain` does, and starts to activate the grain without a message.
 template <class T, class... Parts> auto activate(Parts&&... parts)
 {
     auto ref = grain<T>(std::forward<Parts>(parts)...);
@@ -75,74 +78,89 @@ template <class T, class... Parts> auto activate(Parts&&... parts)
     return ref;
 }
 
-// `Account.all(…)`: the next keys of the grains of a stored type that have state, in the store's
-// order; fewer than `limit` only at the end. A prefix is that of the key's first part, a String.
-// Wakes nobody and asks no other node. Fails with StorageFailed.
+/// Implements `Account.all(…)`. Returns a task that yields up to `limit` keys of grains that have
+/// stored state, in the store's order, starting after the key `after`. The page is shorter than
+/// `limit` only at the end. `type` is the stored name of the grain type. If `prefix` is not empty,
+/// the first part of a key must be a string that begins with it.
+///
+/// The task reads only the store, and activates no grain. It fails with `StorageFailed`.
 template <class K> auto grain_keys(String type, String prefix, Option<K> after, std::int64_t limit)
 {
     return detail::keys_as<K, std::tuple<K>>(type, prefix, after, limit);
 }
-// The same for keys of several parts.
+/// Lists keys as `grain_keys` does, for grains whose key is a tuple of several parts.
 template <class Key>
 auto grain_key_tuples(String type, String prefix, Option<Key> after, std::int64_t limit)
 {
     return detail::keys_as<Key, Key>(type, prefix, after, limit);
 }
 
-// The names and types in a grain's state, as `janusc schema show` prints them. A program leaves
-// them in its store for `janusc state`. Made before `main`, of literals.
+/// Registers the names and types in a grain's state, as `janusc schema show` prints them. The
+/// program writes them to its store for `janusc state`. Used by generated code.
 class GrainSchema {
 public:
+    /// Registers the schema of `type`. Call it before `main`, with string literals.
     GrainSchema(std::string_view type, std::string_view json);
 };
 
-// `a.deactivate()`: it handles what it has, is stored, and sleeps until the next message.
+/// Asks a grain to deactivate, and returns at once. The grain first handles the messages in its
+/// mailbox and stores its state. The next message activates it again.
 template <class M> void deactivate(ActorRef<M> const& grain)
 {
     detail::deactivate_grain(grain.address());
 }
 
-// -- `with Storage`, for the running grain
+// The following functions act on the running grain, and panic outside a grain.
 
-// `co_await` it by name: everything changed so far is stored, and what was sent has left.
+/// Returns an awaitable that completes when all changes so far are stored and the messages sent so
+/// far have left. Assign it to a variable before you `co_await` it. The grain crashes with
+/// `StorageFailed` if the commit fails.
 inline detail::Saving save()
 {
     detail::own_activation().request_save();
     return detail::Saving(detail::own_activation());
 }
+/// Discards all changes since the last commit. Does nothing in a grain that stores no state.
 inline void reload()
 {
     detail::own_activation().reload();
 }
+/// Resets all fields and reminders. The next commit erases the stored state, unless the grain has
+/// changed its state again by then.
 inline void erase()
 {
     detail::own_activation().erase();
 }
+/// Returns when the state was last written, or `none` if no state is stored.
 inline Option<Timestamp> stored_at()
 {
     return detail::own_activation().stored_at();
 }
 
-// Starts to store everything changed so far and does not wait: a crash later in this turn keeps
-// it. What was sent so far leaves when it is stored.
+/// Starts to store all changes so far, and returns without waiting. The changes survive a crash
+/// later in this turn. Messages sent so far leave when the commit is complete.
 inline void grain_save()
 {
     detail::own_activation().save_now();
 }
+/// Calls `reload`. Used by generated code.
 inline void grain_reload()
 {
     reload();
 }
+/// Calls `erase`. Used by generated code.
 inline void grain_erase()
 {
     erase();
 }
+/// Calls `stored_at`. Used by generated code.
 inline Option<Timestamp> grain_stored_at()
 {
     return stored_at();
 }
 
-// Said before a message is handled: it changes nothing that is stored.
+/// Promises that the current message changes no stored field, so that the runtime need not encode
+/// and compare the state afterwards. Used by generated code.
 inline void state_unchanged()
 {
     detail::own_activation().leave_unchanged();
@@ -155,15 +173,17 @@ inline void grain_remind(String const& name, Duration after, Duration every = {}
 {
     detail::own_activation().remind(name, after, every);
 }
+/// Cancels the reminder `name`, if there is one. Call it from the grain's own turn.
 inline void grain_forget(String const& name)
 {
     detail::own_activation().forget(name);
 }
 
-// -- `with Caching[K, V]`: a field of the grain that is not stored
-
+/// Holds values that expire. It implements `with Caching[K, V]` as a field of the grain that is not
+/// stored. Use it only from the actor that owns it.
 template <class K = String, class V = Bytes> class Cache {
 public:
+    /// Returns the value of `key`, or `none` if there is no such entry or it has expired.
     Option<V> get(K const& key)
     {
         auto const entry = entries_.get(key);
@@ -176,6 +196,7 @@ public:
         }
         return std::get<0>(*entry);
     }
+    /// Adds or replaces an entry, which expires after `ttl_ms` milliseconds.
     void put(K key, V value, std::int64_t ttl_ms)
     {
         std::int64_t const now = time_monotonic_millis();
@@ -184,10 +205,12 @@ public:
         }
         entries_.set(std::move(key), {std::move(value), now + ttl_ms});
     }
+    /// Removes the entry of `key`, if there is one.
     void drop(K const& key) { entries_.remove(key); }
 
 private:
-    // Expired entries go when the cache has doubled.
+    // Removes expired entries. It runs when the cache has doubled, which keeps `put` amortised
+    // constant-time.
     void sweep(std::int64_t now)
     {
         HashMap<K, std::tuple<V, std::int64_t>> kept;
@@ -206,8 +229,11 @@ private:
 
 } // namespace janus
 
+/// Describes `DeactivationReason` for printing and encoding. Used by generated code.
 template <> struct janus::type_info<janus::DeactivationReason> {
+    /// The name of the type.
     static constexpr std::string_view name = "DeactivationReason";
+    /// The values and their names.
     static constexpr std::array<janus::EnumCase<janus::DeactivationReason>, 5> cases{
         {{janus::DeactivationReason::idle, "idle"},
          {janus::DeactivationReason::memory, "memory"},

@@ -28,11 +28,14 @@ namespace janus {
 /// class's `serialize` or `load` is given the class version that was saved.
 class InputArchive {
 public:
+    /// Tells Boost that this archive does not save.
     using is_saving = boost::mpl::false_;
+    /// Tells Boost that this archive loads.
     using is_loading = boost::mpl::true_;
 
     /// Reads from `bytes`, which must outlive the archive.
     explicit InputArchive(std::string_view bytes) : record_{detail::ByteCursor(bytes)} {}
+    /// Rejects a temporary string, which would not outlive the archive.
     explicit InputArchive(std::string&& bytes) = delete;
 
     /// Loads a value. Throws ArchiveError, naming the field, if a field is missing, damaged or of
@@ -53,9 +56,11 @@ public:
     /// Loads what `save_binary` has saved. Throws ArchiveError unless that was `size` bytes.
     void load_binary(void* data, std::size_t size);
 
-    /// These do nothing, because they matter only for pointers.
+    /// Does nothing, because registration matters only for pointers.
     template <class T> void register_type(T const* = nullptr) {}
+    /// Does nothing, because this archive does not track addresses.
     void reset_object_address(void const*, void const*) {}
+    /// Does nothing, because this archive creates no pointers.
     void delete_created_pointers() {}
     /// Returns the version of Boost's layouts for the containers that Boost itself serializes.
     boost::serialization::library_version_type get_library_version() const

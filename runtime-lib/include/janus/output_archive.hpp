@@ -28,7 +28,9 @@ namespace janus {
 /// fields 1, 2 and so on, so an archive of one such value equals the result of `janus::encode`.
 class OutputArchive {
 public:
+    /// Tells Boost that this archive saves.
     using is_saving = boost::mpl::true_;
+    /// Tells Boost that this archive does not load.
     using is_loading = boost::mpl::false_;
 
     /// Appends a value. Throws ArchiveError if it nests deeper than 64 levels, and lets the
@@ -90,7 +92,7 @@ private:
     void close(std::size_t start);
 
     std::string bytes_;
-    std::uint32_t unnamed_fields_ = 0; // of the class being saved
+    std::uint32_t unnamed_fields_ = 0; // counts the unnamed fields of the class being saved
     int depth_ = 0;
 };
 

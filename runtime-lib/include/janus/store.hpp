@@ -1,8 +1,5 @@
 #pragma once
-// Store: where grains keep their state between activations. A row is written only by its owner, on
-// the state the owner last saw (`etag`), never by an owner that was replaced (`epoch`); the store
-// itself checks both. Calls return at once; `done` runs on a thread of the store's choice, or
-// inside the call, exactly once. Any thread may call.
+// The interface of the store, in which grains keep their state between activations.
 
 #include <cstdint>
 #include <functional>
@@ -17,162 +14,193 @@ namespace detail {
 class MemberTable;
 } // namespace detail
 
-// From this many bytes on, a row is likely to be appended to.
+/// The size in bytes from which a state is stored as a snapshot with appended changes.
 inline constexpr std::size_t large_value = 1'024;
 
+/// Identifies the row of one grain.
 struct StoreKey {
-    std::string type; // stored type name
-    std::string key;  // encoded key tuple
+    std::string type; ///< The stored name of the grain type.
+    std::string key;  ///< The encoded tuple of the grain's parameters.
 
+    /// Orders keys by type, and then by their bytes.
     friend auto operator<=>(StoreKey const&, StoreKey const&) = default;
 };
 
+/// Holds the stored state of one grain and its metadata.
 struct StoreRow {
-    // False for a grain that was never stored, or was erased; `etag` then still counts.
+    /// False if the grain was never stored, or was erased. An erased row keeps its `etag`.
     bool has_state = false;
-    std::string bytes;
-    std::uint64_t etag = 0;
-    std::uint64_t epoch = 0;
-    std::uint64_t write_id = 0;
-    std::int64_t stored_at = 0; // milliseconds since 1970
-    std::uint32_t revision = 0;
-    std::uint64_t checksum = 0;     // as its last write gave it
-    std::int64_t next_reminder = 0; // likewise
-    std::uint64_t owner = 0;        // 0: nobody
+    std::string bytes;              ///< The snapshot and all changes that were appended to it.
+    std::uint64_t etag = 0;         ///< Counts the writes to the row; 0 if there were none.
+    std::uint64_t epoch = 0;        ///< Rises whenever the row gets a new owner.
+    std::uint64_t write_id = 0;     ///< The `write_id` of the last write.
+    std::int64_t stored_at = 0;     ///< The time of the last write, in milliseconds since 1970.
+    std::uint32_t revision = 0;     ///< The `@revision` of the stored state.
+    std::uint64_t checksum = 0;     ///< The `checksum` of the last write.
+    std::int64_t next_reminder = 0; ///< The `next_reminder` of the last write.
+    std::uint64_t owner = 0;        ///< The `Store::owner` of the owning process, or 0 for none.
 };
 
+/// Reports the outcome of a request to the store.
 enum class StoreStatus : std::uint8_t {
-    done,
-    conflict,    // somebody else wrote or owns the row
-    unknown,     // it may have been written; load and compare `write_id`
-    unavailable, // certainly not written
-    elsewhere    // the row's owner is another process, and alive
+    done,        ///< The request succeeded.
+    conflict,    ///< Another process has written or owns the row.
+    unknown,     ///< The write may have happened; read the row and compare `write_id`.
+    unavailable, ///< The request failed, and nothing was written.
+    elsewhere    ///< The row is owned by another process that is alive.
 };
 
-// Why the store itself failed a request.
+/// Explains why the store failed a request.
 struct StoreFailure {
-    std::string text;             // the cause and the remedy, for the log; empty if it did not
-    bool is_row_specific = false; // requests for other rows may well succeed
+    std::string text; ///< The cause and a hint, for the log; empty if the store did not fail.
+    bool is_row_specific = false; ///< True if requests for other rows may still succeed.
 };
 
+/// Holds the result of `read`, `locate`, `claim` or `load`.
 struct LoadResult {
-    StoreStatus status = StoreStatus::unavailable;
-    StoreRow row;
-    std::int64_t owner_process = 0; // with `elsewhere`
-    StoreFailure failure = {};
+    StoreStatus status = StoreStatus::unavailable; ///< The outcome.
+    StoreRow row;                                  ///< The row, if the status is `done`.
+    std::int64_t owner_process = 0; ///< The owner's process id, if the status is `elsewhere`.
+    StoreFailure failure = {};      ///< Why the request failed.
 };
 
+/// Describes one conditional write to a row.
 struct StoreWrite {
-    StoreKey key;
-    std::uint64_t expect_etag = 0;
-    std::uint64_t epoch = 0;
-    std::uint64_t write_id = 0; // random; tells the writer its own write
-    std::int64_t stored_at = 0;
-    std::uint32_t revision = 1;
-    std::int64_t next_reminder = 0; // milliseconds since 1970; 0 is none
-    bool erase = false;
-    bool appends = false;       // to the bytes of a row that has state; it costs only what it adds
-    std::uint64_t checksum = 0; // of all bytes of the row afterwards; 0 is none
-    std::string bytes = {};
-    // After a failover: whoever owns the row, if its etag is no higher than expected, and its
-    // epoch, unless it was never written, no higher than this one. Only where the engine has
-    // timelines.
+    StoreKey key;                  ///< The row to write.
+    std::uint64_t expect_etag = 0; ///< The write conflicts unless the row has this etag.
+    std::uint64_t epoch = 0;       ///< The write conflicts unless the row has this epoch.
+    std::uint64_t write_id = 0;    ///< A random number by which the writer recognises this write.
+    std::int64_t stored_at = 0;    ///< The current time, in milliseconds since 1970.
+    std::uint32_t revision = 1;    ///< The `@revision` of the state.
+    /// The earliest reminder, in milliseconds since 1970, or 0 for none.
+    std::int64_t next_reminder = 0;
+    bool erase = false; ///< Erases the state instead of writing `bytes`.
+    /// Appends `bytes` to a row that has state, instead of replacing its bytes.
+    bool appends = false;
+    /// Covers all bytes of the row after this write; 0 means no checksum.
+    std::uint64_t checksum = 0;
+    std::string bytes = {}; ///< The snapshot, or the change to append.
+    /// Marks a write that repairs the row after a failover. It succeeds regardless of the owner, if
+    /// the row's etag is at most `expect_etag`, and the row either was never written or has an
+    /// epoch of at most `epoch`. Only engines that have timelines support it.
     bool restores = false;
 };
 
+/// Holds the result of `commit`.
 struct CommitResult {
-    StoreStatus status = StoreStatus::unavailable;
-    std::uint64_t etag = 0; // of the row, if ok
-    StoreFailure failure = {};
+    StoreStatus status = StoreStatus::unavailable; ///< The outcome.
+    std::uint64_t etag = 0;    ///< The new etag of the row, if the status is `done`.
+    StoreFailure failure = {}; ///< Why the request failed.
 };
 
-// The row as `read` has shown it.
+/// Describes a compare-and-swap of a row's owner.
 struct StoreClaim {
-    StoreKey key;
-    std::uint64_t from = 0; // its owner
-    std::uint64_t epoch = 0;
-    std::uint64_t to = 0;            // the next one, if that is not this process
-    bool only_if_owner_dead = false; // `elsewhere` if the store knows that `from` still runs
+    StoreKey key;            ///< The row to claim.
+    std::uint64_t from = 0;  ///< The owner that `read` has returned.
+    std::uint64_t epoch = 0; ///< The epoch that `read` has returned.
+    std::uint64_t to = 0;    ///< The new owner, or 0 for this process.
+    /// Makes the claim fail with `elsewhere` if the store knows that `from` is alive.
+    bool only_if_owner_dead = false;
 };
 
+/// Holds the result of `list` or `due`.
 struct ListResult {
-    StoreStatus status = StoreStatus::unavailable;
-    std::vector<StoreKey> keys = {};
-    StoreFailure failure = {};
-    std::int64_t last_due = 0; // of `due`: the reminder of the last key
+    StoreStatus status = StoreStatus::unavailable; ///< The outcome.
+    std::vector<StoreKey> keys = {};               ///< The rows that were found.
+    StoreFailure failure = {};                     ///< Why the request failed.
+    std::int64_t last_due = 0; ///< After `due`, the reminder time of the last key.
 };
 
-// The user of a store: a program, and the stored names of its grain types.
+/// Describes the program that uses a store.
 struct StoreUser {
-    std::string program;
-    std::vector<std::string> types;
+    std::string program;            ///< The name of the program.
+    std::vector<std::string> types; ///< The present and former stored names of its grain types.
 };
 
+/// Describes a grain type that has state in the store.
 struct StoredType {
-    std::string name;
-    std::vector<std::string> keys; // a few of those that have state
-    bool is_known_to_other_programs =
-        false; // they use the store in turns with this one, and know the type
+    std::string name;              ///< The stored name.
+    std::vector<std::string> keys; ///< A sample of the keys that have state.
+    /// True if another program that shares the store with this one knows the type.
+    bool is_known_to_other_programs = false;
 };
 
-// Why a store cannot be opened: one line that names the path, and one with the remedy.
+/// Reports that a store cannot be opened. The first line of the message names the store and the
+/// cause, and the second line suggests what to do.
 class StoreError : public std::runtime_error {
 public:
     using std::runtime_error::runtime_error;
 };
 
+/// Keeps the state of grains, one row for each.
+///
+/// Only the owner of a row may write it. The store itself checks that the owner has seen the latest
+/// state (`etag`) and has not been replaced (`epoch`).
+///
+/// Any thread may call a store. A method that takes `done` returns at once, and calls `done`
+/// exactly once, either inside the call or on a thread of the store. Failures are reported through
+/// the `StoreStatus` of the result.
 class Store {
 public:
+    /// Receives a row.
     using Loaded = std::function<void(LoadResult)>;
+    /// Receives a list of keys.
     using Listed = std::function<void(ListResult)>;
+    /// Receives the outcome of a write.
     using Committed = std::function<void(CommitResult)>;
 
     Store() = default;
     Store(Store const&) = delete;
     Store& operator=(Store const&) = delete;
-    // Finishes what was asked for; all `done` have run afterwards.
+    /// Finishes all requests. Every `done` callback has run when the destructor returns.
     virtual ~Store() = default;
 
-    // Changes nothing, whoever owns the row.
+    /// Reads a row, regardless of its owner, and changes nothing.
     virtual void read(StoreKey key, Loaded done) = 0;
-    // The same, but the bytes of another owner's row may be left out.
+    /// Reads a row as `read` does, but may omit the bytes if another process owns the row.
     virtual void locate(StoreKey key, Loaded done) = 0;
-    // Takes the row over, from a living owner too, unless owner or epoch have changed (`conflict`).
-    // Nothing that the former owner writes lands afterwards.
+    /// Changes the owner of a row, even if the present owner is alive. Fails with `conflict` if the
+    /// owner or the epoch differs from `claim`. No write of the former owner succeeds afterwards.
     virtual void claim(StoreClaim claim, Loaded done) = 0;
-    // The first rows with state from this key on, in the order of types and keys as bytes.
+    /// Lists up to `limit` rows that have state, starting at `from`, in the order of `StoreKey`.
     virtual void list(StoreKey from, std::size_t limit, Listed done) = 0;
-    // The first rows whose next reminder lies in `from` to `until`, the earliest first.
+    /// Lists up to `limit` rows whose next reminder is between `from` and `until`, earliest first.
+    /// Both times are inclusive, in milliseconds since 1970.
     virtual void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) = 0;
-    // `read` and `claim` in one step, where the store knows who lives. Makes this process the
-    // owner, also where nothing was stored yet. A row that exists and belonged to a process that
-    // has ended gets a higher epoch.
+    /// Reads a row and makes this process its owner, even if nothing is stored yet. Fails with
+    /// `elsewhere` if another process owns the row and is alive. Taking a row over from a process
+    /// that has ended raises its epoch.
     virtual void load(StoreKey key, Loaded done) = 0;
-    // Of a row that was loaded. What is asked for one key happens in that order.
+    /// Writes a row that this process owns. Requests for one key are carried out in order.
     virtual void commit(StoreWrite write, Committed done) = 0;
-    // Others may have it from now on, if nothing was ever stored there. Nobody is told.
+    /// Gives up the ownership of a row that was never written. Does nothing to other rows.
     virtual void release(StoreKey key) = 0;
-    // The types that have stored state: some look-ups for each, however many rows there are. Waits.
+    /// Returns the types that have stored state. It blocks for a few index lookups per type,
+    /// regardless of the number of rows.
     virtual std::vector<StoredType> types(StoreUser const& user) = 0;
+    /// Returns whether other processes may use the same rows.
     virtual bool is_shared() const = 0;
 
-    // The number by which rows name this process, and a cluster this node.
+    /// Returns the number that identifies this process in rows, and this node in a cluster.
     virtual std::uint64_t owner() const = 0;
-    // From now on it has another number, and the former one counts as ended.
+    /// Gives this process a new `owner` number. The former number then counts as dead.
     virtual void renew_owner() = 0;
-    // Calls fail while the server is on another timeline, see TableResult.
+    /// Makes requests fail while the server is on another timeline than the given one. The timeline
+    /// changes when a standby takes over.
     virtual void stay_on(std::uint64_t /* timeline */) {}
-    // With a connection of its own, which no commit holds up. Throws StoreError.
+    /// Opens the table of cluster members. It has its own connection, so that commits cannot delay
+    /// heartbeats. Throws StoreError.
     virtual std::unique_ptr<detail::MemberTable> open_members() = 0;
 };
 
-// Not durable; for tests and programs that need nothing kept.
+/// Returns an empty store whose rows are lost when it is destroyed.
 std::unique_ptr<Store> open_memory_store();
-// Opens or creates an SQLite file. Throws StoreError, and then has changed nothing.
+/// Opens or creates an SQLite file. If it throws StoreError, it has changed nothing.
 std::unique_ptr<Store> open_sqlite_store(std::string const& path);
-// Connects to a PostgreSQL server, and makes the tables if they are missing. Throws StoreError.
+/// Connects to a PostgreSQL server, and creates the tables if they are missing. Throws StoreError.
 std::unique_ptr<Store> open_postgresql_store(std::string const& url);
-// "memory", `postgresql://…`, a path, or empty for `$XDG_STATE_HOME/janus/<program>/store.db`.
+/// Opens the store that `where` names: "memory", a `postgresql://` URL, or a path. The empty string
+/// means `$XDG_STATE_HOME/janus/<program>/store.db`. Throws StoreError.
 std::unique_ptr<Store> open_store(std::string const& where, std::string const& program);
 
 } // namespace janus

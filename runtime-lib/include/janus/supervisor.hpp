@@ -1,8 +1,5 @@
 #pragma once
-// Supervisor: data that says which children to start and how to treat them; what happens when they
-// end is the runtime's. `start<S>(…)` starts a root supervisor and yields a reference once all its
-// children have started. A SupervisorRef is a value; `child`, `children` and `status` may be called
-// on any thread, what is awaited in an actor or in `main`.
+// Supervisors, which start actors and restart them when they fail, as in Erlang/OTP.
 
 #include <memory>
 #include <utility>
@@ -16,14 +13,21 @@
 
 namespace janus {
 
+/// Declares which children to start and how to treat them. Derive from it, and pass the class to
+/// `start` or `child`. The runtime calls these methods in the supervisor's own turns.
 class Supervisor {
 public:
     virtual ~Supervisor() = default;
+    /// Returns which siblings are restarted together with a failed child.
     virtual Strategy strategy() const { return Strategy::one_for_one; }
+    /// Returns how many failures the supervisor tolerates before it gives up.
     virtual Intensity intensity() const { return {}; }
+    /// Returns how long to wait before a restart.
     virtual Backoff backoff() const { return {}; }
+    /// Returns whether the supervisor ends when its significant children have ended.
     virtual AutoShutdown auto_shutdown() const { return AutoShutdown::never; }
-    // Called again at each restart of a child, so arguments are evaluated anew. In start order.
+    /// Returns the children in the order in which they start. It is called again for each restart,
+    /// so that the child's arguments are evaluated again.
     virtual List<ChildSpec> children() const = 0;
 };
 
@@ -31,7 +35,7 @@ class SupervisorRef;
 
 namespace detail {
 
-class SupervisionTable; // what is known of the children, for all threads
+class SupervisionTable; // the status of the children, readable from any thread
 
 Address start_root(Runtime& runtime, std::unique_ptr<Supervisor> supervisor, std::string_view name,
                    std::shared_ptr<SupervisionTable>& table, ReplySlotOf<void>* started);
@@ -41,12 +45,14 @@ void post_start_child_command(Address supervisor, String id, std::shared_ptr<Fac
                               ReplySlotOf<Address>* started);
 Address find_child(SupervisionTable const& table, String const& id);
 [[noreturn]] void panic_no_child(String const& id);
-// Panics if the supervisor has no such pool; a null address if it could not start the child.
+// Returns the new child, or a null address if the supervisor has ended. Panics if the supervisor
+// has no such pool.
 Address started_child(ReplySlotOf<Address> const& slot, String const& id);
 
 } // namespace detail
 
-// Waits, without a deadline, until the supervisor has done what it was told.
+/// Waits, without a timeout, until a supervisor has carried out a command. It is the base of the
+/// awaitables below, which must be created and awaited in an actor or in `main`.
 template <class T> class [[nodiscard]] SupervisorCommand : protected detail::Waiter {
 public:
     SupervisorCommand()
@@ -60,15 +66,18 @@ public:
     SupervisorCommand& operator=(SupervisorCommand const&) = delete;
     ~SupervisorCommand() { detail::drop_owner(*slot_); }
 
+    /// Returns the slot that receives the result. Used by the runtime.
     detail::ReplySlotOf<T>* slot() { return slot_; }
+    /// Returns whether the command is already complete.
     bool await_ready() const noexcept { return slot_->has_reply(); }
+    /// Suspends the caller until the command is complete.
     void await_suspend(std::coroutine_handle<> caller)
     {
         detail::suspend(detail::current_cell(), caller, *this);
     }
 
 protected:
-    detail::ReplySlotOf<T>* slot_;
+    detail::ReplySlotOf<T>* slot_; ///< Receives the result of the command.
 
 private:
     static bool is_ready(Waiter const& waiter) noexcept
@@ -77,32 +86,41 @@ private:
     }
 };
 
+/// Waits until a supervisor or one of its children has stopped.
 class [[nodiscard]] Stopping : public SupervisorCommand<void> {
 public:
+    /// Asks the supervisor to stop.
     explicit Stopping(detail::Address supervisor) { detail::post_stop_command(supervisor, slot_); }
+    /// Asks the supervisor to stop its child `id`.
     Stopping(detail::Address supervisor, String id)
     {
         detail::post_stop_child_command(supervisor, std::move(id), slot_);
     }
+    /// Yields nothing, because stopping cannot fail.
     void await_resume() const noexcept {}
 };
 
+/// Waits until a new member of a pool has started. See `SupervisorRef::start_child`.
 template <class M> class [[nodiscard]] StartingChild : public SupervisorCommand<detail::Address> {
 public:
+    /// Asks the supervisor to start a member of the pool `id`.
     StartingChild(detail::Address supervisor, String id,
                   std::shared_ptr<detail::Factory const> factory)
         : id_(id)
     {
         detail::post_start_child_command(supervisor, std::move(id), std::move(factory), slot_);
     }
+    /// Returns the new child. Panics if the supervisor has no such pool.
     ActorRef<M> await_resume() const { return ActorRef<M>(detail::started_child(*slot_, id_)); }
 
 private:
     String id_;
 };
 
+/// Waits until a new member of a pool of supervisors has started.
 class [[nodiscard]] StartingNestedSupervisor : public SupervisorCommand<detail::Address> {
 public:
+    /// Asks the supervisor to start a member of the pool `id`.
     StartingNestedSupervisor(detail::Address supervisor,
                              std::shared_ptr<detail::SupervisionTable> table, String id,
                              std::shared_ptr<detail::Factory const> factory)
@@ -110,23 +128,31 @@ public:
     {
         detail::post_start_child_command(supervisor, std::move(id), std::move(factory), slot_);
     }
+    /// Returns the new supervisor. Panics if the parent has no such pool.
     SupervisorRef await_resume() const;
 
 private:
-    std::shared_ptr<detail::SupervisionTable> table_; // of the supervisor above
+    std::shared_ptr<detail::SupervisionTable> table_; // the children of the parent
     String id_;
 };
 
+/// Refers to a running supervisor. It is a value, and references to children stay valid across
+/// restarts. Any thread may look up children and read their status. Methods that return an
+/// awaitable must be called from an actor or from `main`.
 class SupervisorRef {
 public:
+    /// Creates a reference to no supervisor.
     SupervisorRef() = default;
+    /// Used by the runtime.
     SupervisorRef(detail::Address address, std::shared_ptr<detail::SupervisionTable> table)
         : address_(address), table_(std::move(table))
     {}
 
+    /// Returns the text that `print` shows.
     String to_text() const { return String("SupervisorRef"); }
 
-    // Stays valid over restarts. Panics if there is no such child.
+    /// Returns the child `id`, which must accept messages of type `M`. Panics if there is no such
+    /// child.
     template <class M> ActorRef<M> child(String const& id) const
     {
         detail::Address const found = find(id);
@@ -135,8 +161,7 @@ public:
         }
         return ActorRef<M>(found);
     }
-    // The same for an id that is only known at run time: nothing if there is no such child, or if
-    // it takes other messages.
+    /// Returns the child `id`, or `none` if there is no such child or it does not accept `M`.
     template <class M> Option<ActorRef<M>> find_child(String const& id) const
     {
         detail::Address const found = find(id, detail::ProtocolsOf<M>::list());
@@ -145,16 +170,22 @@ public:
         }
         return ActorRef<M>(found);
     }
-    // A child that is a supervisor itself; like the others it stays valid over restarts.
+    /// Returns the child `id`, which must be a supervisor. Panics if there is no such child.
     SupervisorRef supervisor(String const& id) const;
+    /// Returns the ids of the children in start order.
     List<String> children() const;
+    /// Returns the status of each child in start order.
     List<ChildStatus> status() const;
 
+    /// Stops the children in reverse start order, and then the supervisor. Its parent does not
+    /// restart it. The awaitable completes when all have stopped.
     Stopping stop() const { return Stopping(address_); }
-    // The child stays stopped: no restart, not even with its siblings.
+    /// Stops the child `id` permanently, so that it is not even restarted with its siblings. The
+    /// awaitable completes at once if there is no such child.
     Stopping stop_child(String id) const { return Stopping(address_, std::move(id)); }
-    // A child of a pool, of class T, which may be a supervisor. If it does not start, or the
-    // supervisor is ending or gone, the reference is to a dead actor.
+    /// Starts a member of the pool `id`, of class `T`, and returns an awaitable that yields a
+    /// reference to it. `T` may be a supervisor. The reference is to a dead actor if the child
+    /// fails to start or the supervisor is stopping or gone. Panics if there is no such pool.
     template <class T, class... Arguments>
     auto start_child(String id, Arguments&&... arguments) const
     {
@@ -162,10 +193,15 @@ public:
                           detail::make_factory<T>(std::forward<Arguments>(arguments)...));
     }
 
+    /// Kills the supervisor and its children without running their `on_stop` hooks.
     void kill() const { detail::request_kill(address_); }
+    /// Returns whether the supervisor has not ended.
     bool is_alive() const { return detail::is_alive(address_); }
+    /// Returns the supervisor's process id.
     Pid id() const { return detail::pid_of(address_); }
+    /// Used by the runtime.
     detail::Address address() const { return address_; }
+    /// Returns whether both refer to the same supervisor.
     friend bool operator==(SupervisorRef const& a, SupervisorRef const& b)
     {
         return a.address_ == b.address_;
@@ -188,14 +224,16 @@ private:
     std::shared_ptr<detail::SupervisionTable> table_;
 };
 
+/// Waits until a root supervisor has started its children. See `start`.
 class [[nodiscard]] StartingSupervisor : public SupervisorCommand<void> {
 public:
+    /// Starts the supervisor. `name` must outlive it.
     StartingSupervisor(detail::Runtime& runtime, std::unique_ptr<Supervisor> supervisor,
                        std::string_view name)
     {
         address_ = detail::start_root(runtime, std::move(supervisor), name, table_, slot_);
     }
-    // Also a supervisor whose children did not start; it is then not alive.
+    /// Returns the supervisor, which is not alive if a child has failed to start.
     SupervisorRef await_resume() const { return SupervisorRef(address_, table_); }
 
 private:
@@ -203,6 +241,8 @@ private:
     std::shared_ptr<detail::SupervisionTable> table_;
 };
 
+/// Starts a root supervisor of class `S`. Returns an awaitable that yields a `SupervisorRef` once
+/// all children have started, or the supervisor has given up. Call it from an actor or from `main`.
 template <class S, class... Arguments> StartingSupervisor start(Arguments&&... arguments)
 {
     return StartingSupervisor(detail::current_runtime(),
@@ -212,7 +252,7 @@ template <class S, class... Arguments> StartingSupervisor start(Arguments&&... a
 
 namespace detail {
 
-// A root supervisor, for `ActorSystem::start`: over when its children have started.
+// Implements `ActorSystem::start`. The task ends when the supervisor's children have started.
 Task<SupervisorRef> start_and_wait(std::unique_ptr<Supervisor> supervisor, std::string_view name);
 
 } // namespace detail

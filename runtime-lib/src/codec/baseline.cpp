@@ -41,7 +41,7 @@ StateWriter written_field(LiveState& state, Path const& path, Part const& part)
     return writer;
 }
 
-// Null unless the part is still the collection that it was at the baseline, or a copy of it.
+// Returns the part's journal, or null if the collection has been replaced since the baseline.
 Journal const* journal_since(std::uint64_t baseline, Part const& part)
 {
     Journal const* const journal =
@@ -59,7 +59,8 @@ void Baseline::advance(LiveState& state)
         if (journal != nullptr && journal->noted().empty()) {
             return;
         }
-        // What a newer program has put into elements finds them only if all are written.
+        // Unknown fields inside elements are matched to their elements only when the whole
+        // collection is written, so such a collection gets no journal.
         UnknownFields const* const unknown = unknown_at(state, path);
         bool const by_elements = part.begin_journal && (unknown == nullptr || unknown->is_empty());
         known.baseline = by_elements ? part.begin_journal(part.value, journal == nullptr) : 0;
@@ -70,7 +71,7 @@ void Baseline::advance(LiveState& state)
 std::optional<std::string> Baseline::changes(LiveState& state) const
 {
     std::string operations;
-    std::size_t seen = 0; // a hand-written `serialize` may show other fields each time
+    std::size_t seen = 0; // a hand-written `serialize` may visit different fields each time
     bool failed = false;
     for_each_part(state, [&](Path const& path, Part const& part) {
         ++seen;

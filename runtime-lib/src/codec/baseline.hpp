@@ -1,6 +1,6 @@
 #pragma once
-// Baseline: a state at one moment, as far as it takes to say later what has changed: the bytes of
-// its plain fields, and a journal in each of its collections. One thread at a time uses it.
+// Baseline remembers enough of a state to work out later what has changed. It keeps the encoding of
+// each plain field, and starts a journal in each collection. Not thread-safe.
 
 #include <cstdint>
 #include <map>
@@ -11,10 +11,10 @@
 
 namespace janus::detail {
 
-// The values that a program works on.
+// The decoded state that the program works on.
 class LiveState {
 public:
-    // Throws if it cannot be stored.
+    // Throws if the state nests too deeply to be stored.
     virtual std::string encoded() = 0;
     virtual void show(StateParts& parts) = 0;
     virtual UnknownFields& unknown_fields() = 0;
@@ -25,19 +25,19 @@ protected:
 
 class Baseline {
 public:
-    // The state as it is now, which was stored: as a snapshot if this is the first call, else with
-    // `changes`. Nobody may hold a reference into its collections, for a journal would not see
-    // what is written through it.
+    // Makes the present state the baseline. That state must have been stored, as a snapshot before
+    // the first call and through `changes` before later ones. No references into its collections
+    // may exist, because a journal would miss writes through them.
     void advance(LiveState& state);
 
-    // The operations that lead from the baseline to the state, see change_log.hpp. Nothing if only
-    // a snapshot can say it.
+    // Returns the operations that turn the baseline into `state`; see change_log.hpp. Returns
+    // nothing if only a new snapshot can express the difference.
     std::optional<std::string> changes(LiveState& state) const;
 
 private:
     struct Known {
-        std::uint64_t baseline = 0; // of its journal
-        std::string field;          // without one
+        std::uint64_t baseline = 0; // the baseline of the part's journal, or 0 if it has none
+        std::string field;          // the encoded field, if the part has no journal
     };
 
     std::map<StateParts::Path, Known> parts_;

@@ -10,7 +10,7 @@ namespace janus::detail {
 
 namespace {
 
-// No field of a grain can be called so.
+// No field of a grain can have this name.
 constexpr std::uint64_t change_key =
     std::uint64_t{field_tag("@change")} << 3 | static_cast<unsigned>(WireKind::bytes);
 
@@ -25,16 +25,16 @@ void append_operation(std::string& out, FieldPath path, Operation operation)
     append_varint(out, operation);
 }
 
-// What the cursor has passed since it was `before`.
+// Returns the bytes that the cursor has consumed since its remaining input was `before`.
 std::string_view passed(std::string_view before, ByteCursor const& cursor)
 {
     return before.substr(0, before.size() - cursor.rest().size());
 }
 
-// The sum of all changes to one field. Views are of the stored bytes.
+// Accumulates all changes to one field. The views point into the stored bytes.
 struct FieldChanges {
-    std::string_view replaced;                         // empty: the snapshot's
-    std::map<std::int64_t, std::string_view> elements; // empty: removed
+    std::string_view replaced;                         // empty if the snapshot's field is kept
+    std::map<std::int64_t, std::string_view> elements; // an empty view marks a removal
     std::map<u128, FieldChanges> fields;
 
     bool add(std::string_view operations);
@@ -192,7 +192,7 @@ Folded fold_changes(std::string& stored)
         }
     }
     if (changes.empty()) {
-        return Folded::nothing; // its reader says best what is wrong with it
+        return Folded::nothing; // StateReader reports any damage in more detail
     }
     FieldChanges sum;
     std::string folded;

@@ -1,15 +1,18 @@
 #pragma once
-// The stored form of a large state: a snapshot, and behind it the changes since, each as one more
-// field of the same record. It is put together without knowing any type, so every version of a
-// program sees whole states only. Reading foreign bytes is safe. Any thread.
+// A large state is stored as a snapshot followed by changes, each encoded as one more field of the
+// same record. The changes are folded into the snapshot without knowing any type, so every version
+// of a program sees only complete states. It is safe to read untrusted bytes. Any thread may call
+// these functions.
 //
-//   change    = supersedes operation*       1: it was made from the same state as the one before
+//   change    = supersedes operation*
 //   operation = depth tag* (0 field | 1 number element | 2 number)
 //
-// The tags lead through structs to a field. That is replaced (0), or it is a collection, in which
-// an element is put (1) or removed (2). Elements count from 0 when their collection is stored as a
-// whole, and stand in the order of their numbers. All are varints, numbers in zigzag form; `field`
-// (with its key) and `element` have their length in front.
+// If `supersedes` is 1, the change replaces the previous change, because both were computed from
+// the same baseline. The tags lead through structs to a field. Operation 0 replaces that field. If
+// the field is a collection, operation 1 sets an element and operation 2 removes one. Elements are
+// numbered from 0 when their collection is stored whole, and are ordered by number. All integers
+// are varints, and `number` is in zigzag form. `field`, which includes its key, and `element` have
+// a length prefix.
 
 #include <cstdint>
 #include <span>
@@ -25,12 +28,12 @@ void append_put(std::string& operations, FieldPath path, std::int64_t number,
                 std::string_view element);
 void append_remove(std::string& operations, FieldPath path, std::int64_t number);
 
-// What to append to the stored bytes.
+// Returns the bytes to append to the stored state.
 std::string change_of(std::string_view operations, bool supersedes);
 
 enum class Folded : std::uint8_t { nothing, changes, damaged };
 
-// Makes one snapshot of the stored bytes.
+// Replaces `stored` with a single snapshot that includes all its changes.
 Folded fold_changes(std::string& stored);
 
 } // namespace janus::detail

@@ -38,10 +38,11 @@ void ByteCursor::fail()
     rest_ = {};
 }
 
-// Refuses bits beyond the 128th and forms longer than needed: one value has one encoding.
+// Rejects more than 128 bits, and encodings that are longer than necessary, so that each value has
+// exactly one encoding.
 u128 ByteCursor::long_varint()
 {
-    std::uint64_t low = 0; // of the first nine bytes, which is all that most have
+    std::uint64_t low = 0; // the first nine bytes, which is enough for most values
     u128 high = 0;
     for (std::size_t i = 0; i < std::min<std::size_t>(rest_.size(), 19); ++i) {
         auto const byte = static_cast<unsigned char>(rest_[i]);

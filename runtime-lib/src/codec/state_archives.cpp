@@ -7,7 +7,7 @@ namespace janus {
 
 namespace {
 
-// The name that the program which wrote the value had for its type, as far as the value tells.
+// Describes the stored type for an error message, as far as the kind reveals it.
 std::string_view kind_name(detail::WireKind kind)
 {
     using Kind = detail::WireKind;
@@ -110,7 +110,7 @@ bool StateReader::descend()
     return !failed_;
 }
 
-// Takes the next field of the record, whatever it is.
+// Reads the next field of the current record. Returns false at its end or after an error.
 bool StateReader::next(RawField& found)
 {
     detail::ByteCursor& cursor = frame_.cursor;

@@ -19,7 +19,7 @@ std::uint64_t hash_of(std::string_view bytes)
     return std::hash<std::string_view>{}(bytes);
 }
 
-// Which element of the new order is which one of the old order.
+// Finds the former index of each element of a collection that has changed.
 class Pairing {
 public:
     Pairing(std::vector<ElementFingerprint> const& before,
@@ -30,7 +30,7 @@ public:
     std::vector<std::size_t> find()
     {
         pair_ends();
-        // Equal ones cannot be told apart, so they keep their order.
+        // Equal elements cannot be told apart, so they keep their relative order.
         pair_equal(&ElementFingerprint::whole, false);
         pair_equal(&ElementFingerprint::first, true);
         pair_between_neighbours();
@@ -44,7 +44,7 @@ private:
         is_taken_[old_place] = true;
     }
 
-    // Most turns change one place: all before and behind it is as it was.
+    // Pairs the common prefix and suffix, because most turns change only one place.
     void pair_ends()
     {
         std::size_t const shorter = std::min(before_.size(), now_.size());
@@ -61,7 +61,8 @@ private:
         }
     }
 
-    // `exactly`: only those of which there are as many as before.
+    // Pairs elements whose hash `part` is equal. With `exactly`, a hash is used only if it occurs
+    // as often as before.
     void pair_equal(std::uint64_t ElementFingerprint::*part, bool exactly)
     {
         std::unordered_map<std::uint64_t, std::vector<std::size_t>> free;
@@ -87,7 +88,8 @@ private:
         }
     }
 
-    // As many as there were between the same two: changed where they are.
+    // If the gap between two paired elements has kept its length, its elements count as changed in
+    // place.
     void pair_between_neighbours()
     {
         for (std::size_t place = 0; place < now_.size();) {

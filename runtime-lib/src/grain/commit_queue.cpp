@@ -19,7 +19,8 @@ void merge(StoreWrite& earlier, StoreWrite later)
 
 } // namespace
 
-// After a failure the effects stay with the turn, which is about to learn of it.
+// If the queue has failed, the effects stay with the turn, which drops them when it sees the
+// failure.
 void CommitQueue::add(StoreWrite write, EffectBuffer& effects)
 {
     {
@@ -108,7 +109,8 @@ void CommitQueue::committed(CommitResult result)
     }
 }
 
-// The row tells whether it was written, unless its next owner has written it again.
+// Resolves an unknown outcome. The row's `write_id` shows whether the write happened, unless a new
+// owner has overwritten it since.
 void CommitQueue::on_row_read(LoadResult const& result)
 {
     bool const is_known = result.status == StoreStatus::done;
@@ -119,7 +121,8 @@ void CommitQueue::on_row_read(LoadResult const& result)
     fail();
 }
 
-// It stays open until the last effect is out, so that those of a later turn cannot overtake.
+// The state stays `open` until the last effect is released, so that the effects of a later turn
+// cannot overtake it.
 void CommitQueue::on_stored()
 {
     outage_log_.end();

@@ -1,8 +1,9 @@
 #pragma once
-// CommitQueue: the writes of one grain on their way to the store, with the effects that wait for
-// them. One is in flight; those of later turns merge into the next (group commit), so that a busy
-// grain does not wait for the disk after each request. If one fails, so do all behind it. The
-// grain's turn adds, the store's thread or a worker finishes and wakes the grain.
+// CommitQueue holds the pending writes of one grain, and the effects that wait for them. One write
+// is in flight at a time. The writes of later turns are merged into the next one (group commit), so
+// that a busy grain does not wait for the disk after each request. If a write fails, all later
+// writes fail too. The grain's turn adds writes. The store's thread or a worker completes them and
+// wakes the grain's cell.
 
 #include <atomic>
 #include <memory>
@@ -26,17 +27,18 @@ public:
           etag_(etag)
     {}
 
-    // Both take over the effects, and let them out in order when all written so far is stored.
+    // Both overloads take over the effects, and release them in order once all writes so far are
+    // stored.
     void add(StoreWrite write, EffectBuffer& effects);
     void add(EffectBuffer& effects);
 
     State state() const noexcept { return state_.load(std::memory_order_acquire); }
-    // No further turn should begin.
+    // Returns true if so much is queued that the grain should not begin another turn.
     bool is_full();
 
-    // Of the row, once stored.
+    // Returns the row's etag. It is valid in the state `stored`.
     std::uint64_t etag() const { return etag_; }
-    // Once failed: whether the write may have happened all the same.
+    // Returns whether the write may have happened anyway. It is valid in the state `failed`.
     bool maybe_stored() const { return maybe_stored_; }
     StoreFailure const& failure() const { return failure_; }
 
@@ -61,19 +63,19 @@ private:
     StoreOutageLog& outage_log_;
     CompletionQueue& completions_;
 
-    // Of the write in flight.
-    std::shared_ptr<CommitQueue> self_; // for the completion queue; the grain may end meanwhile
+    // These members describe the write in flight.
+    std::shared_ptr<CommitQueue> self_; // keeps this alive in the completion queue
     StoreKey key_;
     std::uint64_t etag_;
     std::uint64_t write_id_ = 0;
-    std::int64_t sent_ = 0; // when, if there are metrics
+    std::int64_t sent_ = 0; // the start time in nanoseconds, or 0 if metrics are off
     bool maybe_stored_ = false;
     StoreFailure failure_;
 
     Lock lock_;
     std::atomic<State> state_{State::stored};
-    std::uint32_t turns_ = 0; // since the write in flight
-    EffectBuffer effects_;    // that wait for it
+    std::uint32_t turns_ = 0; // turns since the write in flight began
+    EffectBuffer effects_;    // effects that wait for the write in flight
     std::unique_ptr<Waiting> next_;
 };
 

@@ -16,13 +16,13 @@ public:
     {
         queue_.swap_with(running_);
         complete(running_);
-        current().worker->push_back(cell()); // behind those it has woken
+        current().worker->push_back(cell()); // the grains that were just woken run first
         return Turn::over;
     }
 
 private:
     CompletionQueue& queue_;
-    std::vector<CommitQueue*> running_; // it changes places with the waiting, and keeps its memory
+    std::vector<CommitQueue*> running_; // swapped with the queue's vector to reuse memory
 };
 
 bool CompletionQueue::is_worthwhile() const

@@ -1,6 +1,7 @@
 #pragma once
-// CompletionQueue: takes finished commits from the store's thread to a worker. That thread limits
-// how many writes a node makes, and what waits for them lies in the workers' caches.
+// CompletionQueue hands finished commits from the store's thread to a worker. This pays off under
+// load, because the store's thread limits the node's write rate, and the effects to release are
+// already in the workers' CPU caches.
 
 #include <memory>
 #include <vector>
@@ -17,11 +18,11 @@ class CompletionQueue {
 public:
     explicit CompletionQueue(Runtime& runtime) : runtime_(runtime) {}
 
-    // So much is under way that the store's thread has better things to do.
+    // Returns true if the node is busy enough for the handover to pay off.
     bool is_worthwhile() const;
-    // Its write is stored. Any thread.
+    // Completes the stored write of `commits` on a worker. Any thread may call it.
     void add(CommitQueue& commits);
-    // Once the workers have stopped: from now on it all happens in `add`.
+    // Call this after the workers have stopped. `add` then completes commits on the calling thread.
     void close();
 
 private:
@@ -33,7 +34,7 @@ private:
 
     Runtime& runtime_;
     Lock lock_;
-    Cell* runner_ = nullptr; // made when first needed
+    Cell* runner_ = nullptr; // created on first use
     bool is_closed_ = false;
     std::vector<CommitQueue*> waiting_;
 };

@@ -13,7 +13,7 @@ namespace {
 
 namespace json = boost::json;
 
-// The names of all fields and cases, by the tags that lead to them.
+// Maps the tag path of every field and case in a schema to its dotted name.
 class FieldNames : public std::map<std::vector<std::uint32_t>, std::string> {
 public:
     explicit FieldNames(json::value const& schema) : types_(schema.at("types").as_object())
@@ -24,7 +24,7 @@ public:
 private:
     void add(json::value const& type, key_type const& tags, std::string const& place)
     {
-        // While a declared type is walked it is not known, for it may hold itself.
+        // The definition is removed while it is visited, so that a recursive type terminates.
         if (type.is_string() && types_.contains(type.as_string())) {
             json::value definition = std::exchange(types_[type.as_string()], nullptr);
             add(definition, tags, place);
@@ -54,7 +54,8 @@ json::value parsed(std::string_view text)
     return read_json(text, read, error);
 }
 
-// Each call under way holds it; the store answers them on one thread.
+// Every pending store call shares this object, and its destructor reports the result. It needs no
+// lock, because the store runs all callbacks on one thread.
 struct Search {
     std::string_view own;
     std::uint32_t revision;
@@ -72,7 +73,7 @@ struct Search {
                 field = field.empty() && !kept.contains(tags) ? name : field;
             }
         }
-    } catch (std::exception const&) { // a damaged schema is none
+    } catch (std::exception const&) { // a damaged schema is ignored
     }
 };
 

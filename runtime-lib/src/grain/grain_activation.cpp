@@ -25,7 +25,7 @@
 
 namespace janus::detail {
 
-// Of those that wait. The grain wakes up for it.
+// Returns the first waiting request, which counts as the cause of the activation.
 ReplySlot* first_request(Cell const& cell) noexcept
 {
     for (Envelope const* envelope = cell.queue; envelope != nullptr; envelope = envelope->next) {
@@ -80,14 +80,14 @@ EffectBuffer* GrainActivation::effects()
 
 GrainActivation::Step GrainActivation::try_activate()
 {
-    // The turns before a crash still count, and the next incarnation must read them.
+    // Commits from before a crash are still valid, so the next incarnation waits to read them.
     if (commits_ && commits_->state() == CommitQueue::State::open) {
         return Step::wait;
     }
     commits_.reset();
     GrainRoute::Place const place =
         route_ ? route_->locate(activation_requested_) : GrainRoute::Place::here;
-    // A stop that came while it slept has nothing to stop.
+    // A stop request that arrived while the grain was inactive has no effect.
     cell_.inbox.fetch_and(~std::uintptr_t{closed}, std::memory_order_acq_rel);
     if (place == GrainRoute::Place::here) {
         return begin_incarnation();
@@ -153,7 +153,8 @@ void GrainActivation::attach(Grain& grain)
     incarnation_->grain = &grain;
 }
 
-// The object's last replies die with it and must not land in a buffer that goes too.
+// The object's destructor may still fail replies that it holds. They must not go into the effect
+// buffer, which is destroyed too.
 void GrainActivation::detach() noexcept
 {
     if (incarnation_ && current().effects == &incarnation_->effects) {
@@ -270,7 +271,8 @@ DeactivationReason GrainActivation::end_reason() const
 
 void GrainActivation::deactivated()
 {
-    current().effects = nullptr; // replies that it has kept end with it, and wait for no commit
+    // Replies that the object still holds fail when it is destroyed, without waiting for a commit.
+    current().effects = nullptr;
     if (route_) {
         route_->deactivated();
     }

@@ -24,7 +24,7 @@ public:
     NextMessage(NextMessage const&) = delete;
     NextMessage& operator=(NextMessage const&) = delete;
 
-    // Always through the turn, which sees that others have theirs.
+    // Always suspends, so that the turn can yield to other actors.
     bool await_ready() const noexcept
     {
         spend_message(cell_);
@@ -42,7 +42,7 @@ private:
     Cell& cell_;
 };
 
-// Comes back from the grain when it has woken up or fallen asleep.
+// The grain posts this call back to the guard once it has been activated or deactivated.
 class Notification final : public Call {
 public:
     bool has_arrived = false;
@@ -108,14 +108,16 @@ public:
     Behaviour on_start() override
     {
         monitor_address(grain_);
-        return until(Wanted::active); // only then does the next child start
+        return until(Wanted::active); // the next child starts only after this
     }
     Behaviour on_stop(ExitReason const&) override { return until(Wanted::inactive); }
     Behaviour run() override { return forward_messages(); }
-    // Falling asleep is no end. A crash is ours too: the supervisor then starts us again.
+    // A deactivation is not an exit. If the grain crashes, the guard ends with the same reason, so
+    // that the supervisor restarts it.
     Behaviour on_down(Pid, ExitReason const& reason) override
     {
-        // The loss of a node would else count against each supervisor once for each grain.
+        // A lost node is not reported, because it would count against the supervisor's restart
+        // intensity once for each grain.
         bool const is_lost = reason == node_lost();
         if (reason.is_abnormal() && !is_lost) {
             throw PropagatedExit{reason};

@@ -66,7 +66,7 @@ GrainHost::GrainHost(Runtime& runtime, Stores* stores, std::string where, std::s
     }
 }
 
-// The cells outlive their grains.
+// The cells outlive their grains, so they get their own generations back.
 GrainHost::~GrainHost()
 {
     runtime_.grains = nullptr;
@@ -123,12 +123,12 @@ Address GrainHost::find(std::uint32_t generation, bool for_message)
     NameTable& shard = shards_[NameTable::shard_of(generation)];
     LockGuard const guard(shard.lock);
     Address const found = address_of_name(shard, shard.find(generation));
-    // Under this lock it is closed only by a stop: see `try_release`.
+    // Releasing a cell needs this lock, so a closed inbox here means that the grain was stopped.
     bool const stops = (found.cell->inbox.load(std::memory_order_acquire) & closed) != 0;
     return for_message && stops ? Address{} : found;
 }
 
-// Under the lock of its shard. Gives the grain a cell if it has none.
+// Gives the grain a cell if it has none. The caller holds the shard's lock.
 Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
 {
     if (!name.activation) {
@@ -148,7 +148,7 @@ Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
         }
         shard.mark_active(name);
         cells_.fetch_add(1, std::memory_order_relaxed);
-        // Its first turn parks it, ready for a message.
+        // The first turn parks the cell, so that a message can wake it.
         runtime_.ready(made);
     }
     return address_of(name.activation->cell());
@@ -163,7 +163,7 @@ bool GrainHost::is_under_memory_pressure() noexcept
 
 bool GrainHost::try_release(Cell& cell, std::function<std::unique_ptr<Hibernation>()> const& pack)
 {
-    // Its counts are still asked for.
+    // An observer may still ask for the cell's counters.
     if (runtime_.observer() != nullptr) {
         return false;
     }
@@ -172,7 +172,7 @@ bool GrainHost::try_release(Cell& cell, std::function<std::unique_ptr<Hibernatio
     {
         NameTable& shard = shards_[NameTable::shard_of(generation)];
         LockGuard const guard(shard.lock);
-        // A sender that finds it closed looks for the grain's next cell, under this lock.
+        // A sender that finds the inbox closed takes this lock to look up the grain's next cell.
         std::uintptr_t empty = 0;
         if (!cell.inbox.compare_exchange_strong(empty, closed, std::memory_order_acq_rel,
                                                 std::memory_order_relaxed)) {
@@ -182,7 +182,7 @@ bool GrainHost::try_release(Cell& cell, std::function<std::unique_ptr<Hibernatio
         activation = std::move(name.activation);
         if (pack) {
             name.hibernation = pack();
-        } else if (!is_stopping()) { // then the archive is not worth its time
+        } else if (!is_stopping()) { // archiving the name would be wasted during shutdown
             shard.mark_inactive(name);
         }
     }
@@ -332,7 +332,7 @@ std::string encoded_key(Option<std::string> encoded)
 
 namespace janus {
 
-// Only the namespace ends at the first `/`, so no two pairs share a key.
+// Slashes in the namespace are escaped, so that no two pairs yield the same key.
 String key_in_namespace(String const& space, String const& name)
 {
     std::string key;

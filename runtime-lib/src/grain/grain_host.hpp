@@ -1,7 +1,7 @@
 #pragma once
-// GrainHost: the grains of one system: which identity has which cell, and the store they share. A
-// grain that sleeps gives its cell back; only its name stays, for those who still refer to it. Any
-// thread may use it.
+// GrainHost maps the identities of a node's grains to cells, and owns the store that they share. An
+// inactive grain releases its cell. Only its name is kept, because references to it may still
+// exist. Any thread may use the host.
 
 #include <atomic>
 #include <cstdint>
@@ -29,36 +29,37 @@ class RecoveringStore;
 
 class GrainHost final : public GrainDirectory {
 public:
-    // `where` and `program` as in `open_store`; the store is opened when it is first needed. Null
-    // `stores` are the real ones.
+    // `where` and `program` are passed to `open_store` when the store is first needed. `stores`
+    // replaces the real stores in a simulation, and is otherwise null.
     GrainHost(Runtime& runtime, Stores* stores, std::string where, std::string program);
     ~GrainHost();
     GrainHost(GrainHost const&) = delete;
     GrainHost& operator=(GrainHost const&) = delete;
 
     Address find(GrainType const& type, std::string key);
-    // By what its references know of it; see `present_address`.
+    // Finds a grain by the generation that its references carry; see `present_address`.
     Address find(std::uint32_t generation, bool for_message) override;
     Address find(std::string_view type, std::string key, Protocols const& protocols) override;
     GrainName name_of(std::uint32_t generation) override;
     void tell(Address grain, GrainControl note) override;
     void accept_transferred(Address grain, OwnedEnvelope message) override;
-    // Each cell looks again where its grain lives.
+    // Wakes every grain's cell, so that it checks again where the grain is hosted.
     void wake_all();
-    // Takes a grain's cell back, in its turn: false if somebody has just sent it something. If it
-    // is awake, `pack` gives what is left of it.
+    // Releases a grain's cell, and must run in that cell's turn. Returns false if a message has
+    // just arrived. For a grain that hibernates, `pack` returns what must be kept.
     bool try_release(Cell& cell, std::function<std::unique_ptr<Hibernation>()> const& pack = {});
-    // So many grains have a cell that the idle ones should hibernate.
+    // Returns true if so many grains have a cell that the idle ones should hibernate.
     bool is_under_memory_pressure() noexcept;
-    // Throws StoreError.
+    // Opens the store on first use. Throws StoreError.
     Store& store();
-    // The same, in a cluster.
+    // Returns the store of a node in a cluster. Throws StoreError.
     RecoveringStore& shared_store();
-    // Gives up what `Store::load` gave, if the store is open.
+    // Calls `Store::release`, if the store is open.
     void release(StoreKey key);
     StoreOutageLog& outage_log() noexcept { return outage_log_; }
     CompletionQueue& completions() noexcept { return completions_; }
-    // Puts those to sleep whose idle time-out will have passed at this instant of the system.
+    // Deactivates the grains whose idle timeout will have expired at this time of the runtime's
+    // clock.
     void sweep(std::int64_t elapsed_milliseconds);
     /// Activates the grain, wherever it lives, unless its reminders are backing off. An empty
     /// address is ignored.
@@ -71,10 +72,10 @@ public:
     void refuse_activations() noexcept { stage_ = Stage::closed; }
     bool is_stopping() const noexcept { return stage_ != Stage::running; }
     bool refuses_activations() const noexcept { return stage_ == Stage::closed; }
-    // Finishes what was asked of the store.
+    // Finishes all requests to the store, and closes it.
     void close();
 
-    // For what is odd about many stored states in the same way.
+    // Logs each distinct line only once, because many stored states may have the same problem.
     void report_once(LogLevel level, std::string line);
 
     /// Calls `visit` for each grain that has a cell. `visit` must not use the host.
@@ -85,7 +86,7 @@ public:
 
     Runtime& runtime() { return runtime_; }
 
-    // Set before anybody looks for a grain. Null: all live here.
+    // This is set before the first lookup. It is null outside a cluster.
     GrainRoutes* routes = nullptr;
 
 private:
@@ -106,15 +107,15 @@ private:
     Lock store_lock_;
     CompletionQueue completions_{runtime_};
     std::unique_ptr<Store> store_;
-    RecoveringStore* recovering_ = nullptr; // a part of it
+    RecoveringStore* recovering_ = nullptr; // points into store_
     StoreOutageLog outage_log_;
 };
 
 GrainHost& host_of(Runtime& runtime) noexcept;
 
-// The types of grains that the program was linked with.
+// Returns the grain types that are linked into the program.
 std::vector<GrainType const*> program_grain_types();
-// Whether one of them stores something.
+// Returns whether any of those types stores its state.
 bool program_has_durable_grains();
 
 } // namespace janus::detail

@@ -1,4 +1,4 @@
-// The start of a grain's incarnation: from its row to its state.
+// The start of a grain's incarnation, which loads the row and decodes the state.
 
 #include <algorithm>
 
@@ -22,7 +22,8 @@ namespace janus::detail {
 
 namespace {
 
-// A field that a newer revision lacks is not new: a migration has taken its value elsewhere.
+// Returns why the decoded state cannot be used, or an empty string. A field that a newer revision
+// lacks must not get its default, because a schema migration has moved its value elsewhere.
 std::string decoding_problem(StateReader const& reader, GrainLoad const& load,
                              GrainType const& type)
 {
@@ -53,8 +54,9 @@ void GrainActivation::begin_load()
     load_row(incarnation_->load, 0);
 }
 
-// A grain that was never stored under its name may have been under an older one (`@was`). All are
-// loaded, so that no older program wakes it meanwhile.
+// A grain that was never stored under its present name may be stored under a former one (`@was`).
+// The rows of all names are claimed, so that an older program cannot activate the grain meanwhile.
+// `name` is 0 for the present name, and otherwise counts the former names from 1.
 void GrainActivation::load_row(std::shared_ptr<GrainLoad> load, std::size_t name)
 {
     auto loaded = [this, name, load = std::move(load)](LoadResult result) {
@@ -102,7 +104,7 @@ void GrainActivation::end_load(GrainLoad& load)
 {
     Cell& cell = cell_;
     load.ready.store(true, std::memory_order_release);
-    loading_.store(false, std::memory_order_release); // the activation may be gone from here on
+    loading_.store(false, std::memory_order_release); // `this` may be destroyed from here on
     wake(cell);
     cell.runtime->end_pending();
 }
@@ -114,7 +116,7 @@ bool GrainActivation::is_loaded() const
 
 void GrainActivation::check_loaded()
 {
-    check_lease(); // the row may have shown that it never will
+    check_lease(); // throws if the row has revealed that the lease is lost
     LoadResult& result = incarnation_->load->result;
     if (result.status == StoreStatus::done && !incarnation_->stored.load(result.row)) {
         result.status = StoreStatus::unavailable;
@@ -140,7 +142,7 @@ void GrainActivation::check_loaded()
     fail_with_store(refusal_, result.failure);
 }
 
-// The host says once what the store has; a crash report for each message says no more.
+// The outage log explains a store failure once, so the crash report for each message is suppressed.
 void GrainActivation::fail_with_store(AskError const& error, StoreFailure const& failure)
 {
     if (failure.text.empty()) {
@@ -150,7 +152,7 @@ void GrainActivation::fail_with_store(AskError const& error, StoreFailure const&
     throw ReportedError(error);
 }
 
-// A grain that was never stored belongs to nobody while it sleeps.
+// A grain that was never stored has no owner while it is inactive.
 void GrainActivation::release_claims()
 {
     if (type_.persist == Persist::never) {
@@ -161,7 +163,8 @@ void GrainActivation::release_claims()
         host_.release(row_of(*this));
     }
     for (std::string_view const older : type_.former_names) {
-        // A grain that still has that name may have its host here.
+        // If another grain type still has that name, the claim may belong to its grain on this
+        // node.
         if (!route_ || std::ranges::count(program_grain_types(), older, &GrainType::name) == 0) {
             host_.release({std::string(older), key_});
         }
@@ -202,7 +205,7 @@ void GrainActivation::read_state(Grain& grain, StoreRow const& row)
     incarnation_->unknown = reader.take_unknown();
 }
 
-// A renamed field looks like a lost one: its value is kept, but the program does not see it.
+// A renamed field looks like an unknown one. Its value is kept, but the program cannot see it.
 void GrainActivation::report_unknown(StateReader const& reader) const
 {
     if (!reader.saw_unknown()) {
@@ -222,8 +225,9 @@ void GrainActivation::report_unknown(StateReader const& reader) const
     host_.report_once(LogLevel::warning, std::move(line));
 }
 
-// Each step sees what the one before it made; what nobody took over is gone. False if there is no
-// step: the state must then fit as it is.
+// Runs the schema migration. Each step sees the result of the previous step, and fields that no
+// step carries over are dropped. Returns false if no step applies, in which case the state must be
+// compatible as it is.
 bool GrainActivation::migrate(Grain& grain, StoreRow const& row)
 {
     OldState old(row.bytes);
@@ -241,7 +245,8 @@ bool GrainActivation::migrate(Grain& grain, StoreRow const& row)
     return stepped;
 }
 
-// The state after on_activate is the one to begin with: activation writes nothing.
+// Later changes are compared with the state after `on_activate`, so that activating a grain writes
+// nothing.
 void GrainActivation::activated()
 {
     cell_.runtime->metrics.activations.increment(type_.name, "ok");

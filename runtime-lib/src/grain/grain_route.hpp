@@ -1,7 +1,7 @@
 #pragma once
-// GrainRoute: where a grain lives, if there are several nodes. Each node that uses the grain has a
-// cell for it, so references never leave the node: on one of them the grain runs, on the others the
-// cell passes its messages on (decision 79). Only in the turns of that cell.
+// GrainRoute decides which node of a cluster hosts a grain. Every node that uses the grain has a
+// cell for it, so references are always local. The grain runs in one of these cells, and the others
+// forward their messages (decision 79). Only the turns of the local cell may use the route.
 
 #include <janus/detail/grain/grain_activation.hpp>
 #include <janus/store.hpp>
@@ -20,49 +20,50 @@ class GrainRoute {
 public:
     enum class Place : std::uint8_t {
         here,
-        elsewhere, // or nowhere; all that waited has been seen to
-        unknown    // the cell is woken when there is news
+        elsewhere, // all waiting messages have been forwarded or refused
+        unknown    // the cell is woken when the lookup makes progress
     };
     enum class Permit : std::uint8_t {
         held,
-        lapsed, // for now; the cell is woken to look again
-        lost    // another node may have the grain
+        lapsed, // the lease has expired for now; the cell is woken to check again
+        lost    // another node may be hosting the grain
     };
 
     virtual ~GrainRoute() = default;
 
-    // -- while the grain sleeps
-    // `is_wanted`: it is to wake up even without a message.
+    // -- While the grain is inactive
+    // With `is_wanted`, the grain should be activated even though it has no message.
     virtual Place locate(bool is_wanted) = 0;
-    // True: there is nothing to remember.
+    // Returns true if the route has no state to keep, so that the cell can be released.
     virtual bool try_release() = 0;
     /// Returns true if this node is about to leave, but other nodes may still send to the grain.
     virtual bool expects_messages() = 0;
 
-    // -- while it is awake
-    // Its row, or that of an older name.
+    // -- While the grain is active
+    // Loads the grain's row, or the row of one of its former names.
     virtual void load(StoreKey key, Store::Loaded done) = 0;
-    // After the hooks of these names.
+    // These are called after `on_activate` and `on_deactivate`, respectively.
     virtual void activated() = 0;
     virtual void deactivated() = 0;
-    // Whether it may answer.
+    // Returns whether this node's lease allows the grain to reply.
     virtual Permit permit() = 0;
-    // Between two messages, before the mailbox is looked at. True: it is to sleep now, and move.
+    // Returns true if the grain must deactivate now in order to migrate. It is called between two
+    // messages, before the mailbox is checked.
     virtual bool must_leave() = 0;
-    // The name of the node that it leaves for.
+    // Returns the name of the node that the grain is migrating to.
     virtual Option<String> destination() const = 0;
 
-    // -- at any time
+    // -- At any time
     virtual RecentReceivers& receivers() = 0;
     virtual void on_control(GrainControl const& note) = 0;
     virtual void accept_transferred(OwnedEnvelope message) = 0;
-    // Its incarnation has; without one, it was killed.
+    // Called when an incarnation ends, or when an inactive grain is killed.
     virtual void ended(ExitReason const& reason) = 0;
 };
 
 class GrainRoutes {
 public:
-    // Any thread; it must not call the host.
+    // Any thread may call this. It must not call back into the GrainHost.
     virtual std::unique_ptr<GrainRoute> open(GrainActivation& grain) = 0;
     /// Returns whether this node should now scan the store for overdue reminders of the type. It is
     /// harmless if several nodes do. Any thread may call it.

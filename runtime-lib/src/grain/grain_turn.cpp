@@ -1,4 +1,5 @@
-// The turns of a grain: when its state is stored, when what it sent goes out, when it falls asleep.
+// The turns of a grain, which decide when to store its state, release its messages and deactivate
+// it.
 
 #include <utility>
 
@@ -42,7 +43,8 @@ GrainActivation::Step GrainActivation::before_wait(Wait wait)
     }
 }
 
-// In a cluster a node that may have been replaced must be silent. Throws once it knows that it was.
+// Returns whether the grain may reply. A node whose lease has expired must stay silent, because
+// another node may have taken the grain over. Throws once the lease is known to be lost.
 bool GrainActivation::check_lease()
 {
     GrainRoute::Permit const permit = route_ ? route_->permit() : GrainRoute::Permit::held;
@@ -64,7 +66,8 @@ std::exception_ptr GrainActivation::failure() const
     return incarnation_->failure;
 }
 
-// Adopts commits that are done. Throws if one failed: the activation then ends.
+// Returns whether a commit is in flight, and takes the etag from finished commits. Throws if a
+// commit has failed, which ends the incarnation.
 bool GrainActivation::commit_is_open()
 {
     if (!commits_) {
@@ -164,10 +167,10 @@ void GrainActivation::save_now()
     }
 }
 
-// `@persist(.interval(…))`: the clock starts with the first message after a commit.
+// With `@persist(.interval(…))`, the interval starts at the first message after a commit.
 bool GrainActivation::store_is_due()
 {
-    // A crash must not lose a reminder, so only a grain that decides by itself may hold one back.
+    // A crash must not lose a reminder, so only `@persist(.manual)` may delay storing one.
     if (incarnation_->reminders_changed && type_.persist != Persist::manual) {
         return true;
     }
@@ -197,7 +200,7 @@ void GrainActivation::end_interleaved(bool untouched) noexcept
     incarnation_->untouched = untouched;
 }
 
-// The message is done: what it changed is on its way to the store, and what it sent behind that.
+// Finishes a message. Its changes are committed, and its effects are queued after that commit.
 void GrainActivation::settle_message(Moment moment)
 {
     if (type_.persist != Persist::never) {
@@ -208,14 +211,14 @@ void GrainActivation::settle_message(Moment moment)
     release_effects();
 }
 
-// They share the state, and may outlive the handler that started them.
+// Tasks share the grain's state, and may outlive the handler that started them.
 bool GrainActivation::has_tasks() const
 {
     ColdState const& cold_state = *cell_.cold_state;
     return cold_state.scopes != nullptr || (cold_state.loose_tasks && cold_state.strand);
 }
 
-// A handler may have a `receive` of its own.
+// Waiting for a message does not imply rest, because a handler may have its own `receive`.
 Moment GrainActivation::moment_in_receive() const
 {
     bool const is_alone = cell_.next == cell_.root && cell_.cold_state->interrupted.empty();
@@ -242,15 +245,15 @@ GrainActivation::Step GrainActivation::settle_receive()
             return Step::wait;
         }
         if (Step const step = step_during_commit(); step != Step::proceed) {
-            incarnation_->untouched = true; // no code of the grain runs until it comes here again
+            incarnation_->untouched = true; // no code of the grain runs before the next check
             return step;
         }
     }
     return step_for_idleness();
 }
 
-// Only a request begins before the turns ahead of it are stored: if they fail it does too, and a
-// message that nobody waits for would be lost without a word.
+// Only a request may begin while earlier turns are being stored. If their commit fails, the caller
+// learns of it, whereas a one-way message would be lost silently.
 GrainActivation::Step GrainActivation::step_during_commit()
 {
     if (cell_.phase.load(std::memory_order_relaxed) != Phase::running || commits_->is_full()) {
@@ -263,7 +266,8 @@ GrainActivation::Step GrainActivation::step_during_commit()
     return request != nullptr && request->operations->is_request ? Step::proceed : Step::wait;
 }
 
-// In the middle of a message: only what somebody must see before this one can go on is stored.
+// Handles a wait in the middle of a message. The state is stored only if a save was requested, or
+// if a held message must leave before the handler can continue.
 GrainActivation::Step GrainActivation::settle_other()
 {
     if (cell_.phase.load(std::memory_order_relaxed) == Phase::starting) {
@@ -295,11 +299,13 @@ GrainActivation::Step GrainActivation::settle_other()
 
 GrainActivation::Step GrainActivation::step_for_idleness()
 {
-    // One message per step, so that each passes here; every so often the others have their turn.
+    // The budget is one message, so that every message passes through here. After `turn_budget`
+    // messages the grain yields to other actors.
     bool const others = ++incarnation_->messages % turn_budget == 0;
     cell_.messages_left.store(others ? 0 : 1, std::memory_order_relaxed);
     if (std::exchange(incarnation_->took_message, false)) {
-        // It waits for twice its last pause, so that a grain in regular use keeps its cell.
+        // Hibernation waits for twice the last gap between messages, so that a grain in regular use
+        // keeps its cell.
         std::int64_t const now = now_milliseconds(cell_);
         std::int64_t const pause = now - std::exchange(incarnation_->idle_since, now);
         incarnation_->hibernates_at =
@@ -334,8 +340,8 @@ GrainActivation::Step GrainActivation::wait_while_idle()
     if (host_.is_under_memory_pressure() && may_hibernate()) {
         due = std::min(due, incarnation_->hibernates_at);
         if (has_fired && now_milliseconds(cell_) >= due) {
-            incarnation_->hibernates_at =
-                now_milliseconds(cell_) + 1; // should something come between
+            // If this attempt fails, the next one follows a millisecond later.
+            incarnation_->hibernates_at = now_milliseconds(cell_) + 1;
             return Step::hibernate;
         }
     }

@@ -10,7 +10,7 @@ namespace janus::detail {
 
 namespace {
 
-// Any signal resumes it, and it then sees for itself how long it was idle.
+// An empty call is enough to resume the grain, which then notices that it has timed out.
 void on_idle_timeout(WheelEntry& timer) noexcept
 {
     auto const& self = static_cast<Hibernation const&>(timer);
@@ -19,7 +19,7 @@ void on_idle_timeout(WheelEntry& timer) noexcept
     }
 }
 
-// Nothing refers to this very cell.
+// Returns true if nothing refers to this particular cell or keeps state in it.
 bool is_unattached(ColdState const& cold_state)
 {
     return cold_state.monitors.empty() && cold_state.watching.empty() && cold_state.links.empty() &&
@@ -69,13 +69,14 @@ void GrainActivation::resume(std::unique_ptr<Hibernation> kept)
     incarnation_->epoch = kept->epoch;
     incarnation_->stored_at = kept->stored_at;
     incarnation_->idle_since = kept->idle_since;
-    // The message that it is resumed for has yet to arrive.
+    // Do not hibernate again at once, because the message that resumed the grain has yet to arrive.
     incarnation_->hibernates_at = now_milliseconds(cell_) + 1'000;
     incarnation_->untouched = true;
     kept->grain->set_activation(this);
     cell_.body = kept->grain.release();
     incarnation_->resumed_from = std::move(kept);
-    // As after a turn, so that the first message too passes `before_wait`.
+    // The cell is set up as if it were waiting for a message, so that the first message also passes
+    // through `before_wait`.
     cell_.next = cell_.root = cell_.body->run().release();
     static constinit Waiter first{nullptr, true};
     cell_.waiter = &first;

@@ -1,7 +1,8 @@
 #pragma once
-// Hibernation: what is left of a grain that is awake but idle, on a node that has many: its object
-// and what the store has of it, without cell, coroutine and activation. Whatever is sent to it
-// brings those back; no hook runs, and nothing is read (decision 80).
+// Hibernation saves memory on a node with many idle grains. A hibernating grain is still active,
+// but keeps only its object and what it knows of its row. It has no cell, coroutine or
+// GrainActivation. Any message restores those, without running a hook or reading the store
+// (decision 80).
 
 #include <janus/detail/grain/grain_activation.hpp>
 #include <janus/detail/message/timer.hpp>
@@ -10,7 +11,7 @@
 
 namespace janus::detail {
 
-struct Hibernation : Pooled, Timer { // which rings at its idle time-out
+struct Hibernation : Pooled, Timer { // the timer fires at the idle timeout
     std::uint32_t generation = 0;
     std::unique_ptr<Grain> grain;
     StoredState stored;

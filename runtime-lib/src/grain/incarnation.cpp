@@ -20,7 +20,8 @@ std::string GrainActivation::Incarnation::encoded()
 void GrainActivation::Incarnation::show(StateParts& parts)
 {
     grain->show(parts);
-    // The runtime touches them between messages, which a journal would take for a change.
+    // The reminders get no journal, because it would count the runtime's accesses between messages
+    // as changes.
     parts.show_whole(Reminders::tag, reminders.stored);
 }
 

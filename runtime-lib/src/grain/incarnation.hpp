@@ -1,6 +1,6 @@
 #pragma once
-// A grain while it is awake: the state of one incarnation. Only the grain's own turn touches it,
-// but for the result of the load.
+// The state of a grain between one activation and the following deactivation or crash. Only the
+// grain's own turns use it, except that the store's thread fills in GrainLoad.
 
 #include <atomic>
 #include <cstdint>
@@ -23,8 +23,8 @@ namespace janus::detail {
 
 struct GrainLoad {
     LoadResult result;
-    bool is_found = false; // something was stored under one of the names
-    std::string dropped;   // a field that the revision of the row no longer has
+    bool is_found = false; // a row was found under the present name or a former one
+    std::string dropped;   // a field that the row's newer revision no longer has
     std::atomic<bool> ready{false};
 };
 
@@ -34,7 +34,7 @@ struct GrainActivation::Incarnation final : Pooled, LiveState {
     UnknownFields& unknown_fields() override { return unknown; }
 
     Grain* grain = nullptr;
-    EffectBuffer effects; // of the turn under way
+    EffectBuffer effects; // what the current turn has sent
     std::shared_ptr<GrainLoad> load;
     StoredState stored;
     UnknownFields unknown;
@@ -43,25 +43,27 @@ struct GrainActivation::Incarnation final : Pooled, LiveState {
     std::unique_ptr<std::string> erased_state;
     std::uint64_t etag = 0;
     std::uint64_t epoch = 0;
-    // Of a state that a newer program has written. It stays, or that would migrate it again.
+    // The revision of a state that a newer program has written, or 0. Writes keep it, because that
+    // program would otherwise migrate the state a second time.
     std::uint32_t newer_revision = 0;
     Option<Timestamp> stored_at;
     std::exception_ptr failure;
-    bool reminders_changed = false; // since the last write, also by on_activate
+    bool reminders_changed = false; // since the last write, including during on_activate
     bool save_wanted = false;
-    bool untouched = false;            // the message being handled changes nothing
-    bool is_waiting_for_lease = false; // for want of a lease
+    bool untouched = false; // the message being handled changes nothing
+    bool is_waiting_for_lease = false;
     bool deactivation_requested = false;
     bool is_shutting_down = false;
     DeactivationReason reason = DeactivationReason::requested;
     bool took_message = false;
     std::uint32_t messages = 0;
     std::int64_t idle_since = 0;
-    std::int64_t hibernates_at = 0; // if it is still idle then, and the node crowded
-    // Until its first turn: who resumes it may hold the lock of the timer's wheel.
+    std::int64_t hibernates_at = 0; // applies only under memory pressure
+    // This is kept until the first turn, because the thread that resumes the grain may hold the
+    // lock of the timer wheel, which destroying the timer needs.
     std::unique_ptr<Hibernation> resumed_from;
     Timer idle;
-    Timer interval; // until the state is stored again
+    Timer interval; // fires when `@persist(.interval(…))` is due
     bool interval_runs = false;
 };
 

@@ -1,7 +1,7 @@
 #pragma once
-// NameTable: one shard of the grains that a node has ever been asked for, by type and key and by
-// the generation that references carry. Of those that sleep it keeps some; the others go to the
-// archive. Only under its lock.
+// NameTable is one shard of the index of all grains that this node has ever looked up. It finds a
+// grain by type and key, or by the generation that references carry. It keeps a limited number of
+// inactive grains in memory, and moves the others to the NameArchive. The caller must hold `lock`.
 
 #include <boost/unordered/unordered_flat_set.hpp>
 
@@ -15,9 +15,9 @@ namespace janus::detail {
 struct NameRecord : Pooled {
     GrainType const* type;
     std::string key;
-    std::uint32_t generation; // of all its cells
-    std::uint32_t number = 0; // the Pid's
-    // Neither: it sleeps.
+    std::uint32_t generation; // shared by all cells that the grain ever has
+    std::uint32_t number = 0; // the number in the grain's Pid
+    // At most one of these is set. If both are null, the grain is inactive and has no cell.
     std::unique_ptr<GrainActivation> activation = {};
     std::unique_ptr<Hibernation> hibernation = {};
 };
@@ -40,23 +40,24 @@ public:
     NameTable(NameTable const&) = delete;
     NameTable& operator=(NameTable const&) = delete;
 
-    // A new one if there is none. Panics if the generations are used up.
+    // Adds a record if there is none. Panics if the shard has run out of generations.
     NameRecord& find(GrainType const& type, std::string key);
     NameRecord& find(std::uint32_t generation);
     void mark_active(NameRecord& name) { inactive_.erase(&name); }
-    // Records of other grains that sleep may be gone afterwards.
+    // This may archive and delete the records of other inactive grains.
     void mark_inactive(NameRecord& name);
-    // Those in memory, in an order that is the same in every run.
+    // Returns the records in memory. The order is the same in every run, as simulations require.
     auto const& records() const { return by_generation_; }
 
     Lock lock;
 
 private:
-    // Each shard has a range of generations, so that it writes few pages of the archive.
+    // Each shard has a contiguous range of generations, so that it touches few pages of the
+    // archive.
     static constexpr std::uint32_t range = grain_generation / shards;
 
     using Identity = std::pair<std::string_view, std::string_view>;
-    // Both are the hash and the equality of a set of records.
+    // Each of these structs serves as both the hash and the equality of a set of records.
     struct ByIdentity {
         using is_transparent = void;
         static Identity of(Identity identity) { return identity; }
@@ -82,8 +83,8 @@ private:
     NameArchive& archive_;
     std::uint32_t next_generation_;
     std::vector<GrainType const*> archived_types_;
-    std::size_t limit_ = max_inactive; // more while the archive has no room
-    boost::unordered_flat_set<NameRecord*, ByGeneration, ByGeneration> by_generation_; // owns them
+    std::size_t limit_ = max_inactive; // doubles whenever the archive cannot be written
+    boost::unordered_flat_set<NameRecord*, ByGeneration, ByGeneration> by_generation_; // owning
     boost::unordered_flat_set<NameRecord*, ByIdentity, ByIdentity> by_identity_;
     boost::unordered_flat_set<NameRecord*, ByGeneration, ByGeneration> inactive_;
 };

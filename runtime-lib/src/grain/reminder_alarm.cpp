@@ -11,7 +11,7 @@ namespace janus::detail {
 
 namespace {
 
-// A passing failure is retried soon, and a lasting one costs one log entry per minute.
+// A transient failure is retried soon, and a permanent one costs one log entry per minute.
 constexpr Duration min_retry_delay = seconds(1);
 constexpr Duration max_retry_delay = seconds(60);
 
@@ -91,7 +91,8 @@ void ReminderAlarm::set_for(Reminders const& reminders)
     }
 }
 
-// Timers go by another clock than reminders, so a timer that has fired may have to be armed again.
+// Timers use the monotonic clock and reminders the wall clock, so a timer that has fired may have
+// to be armed again.
 void ReminderAlarm::wake_at(std::int64_t time)
 {
     if (std::exchange(wake_time_, time) == time && !timer_.fired.load(std::memory_order_acquire)) {

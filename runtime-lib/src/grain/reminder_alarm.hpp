@@ -14,7 +14,7 @@
 
 namespace janus::detail {
 
-/// Reads the clock that reminders go by.
+/// Returns the wall-clock time that reminders use, in milliseconds since 1970.
 std::int64_t wall_milliseconds(Cell const& cell);
 
 class ReminderAlarm {

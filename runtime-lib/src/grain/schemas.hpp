@@ -1,6 +1,6 @@
 #pragma once
-// The schemas of a program's grains, as rows of its store: each version of each has one, which
-// never changes.
+// A program stores the schemas of its grain types as rows. Each version of a schema has its own
+// row, which never changes.
 
 #include <cstdint>
 #include <string_view>
@@ -9,12 +9,13 @@
 
 namespace janus::detail {
 
-// Their stored type.
+// The type name under which schema rows are stored.
 inline constexpr std::string_view schema_type = "@schema";
 
-// As JSON; empty if the program has none of this type.
+// Returns the schema as JSON, or an empty view if the program has none for this type.
 std::string_view schema_of(std::string_view type);
-// Stores those that are new, without waiting. If that fails, tools show numbers in place of names.
+// Stores the schemas that the store lacks, without waiting. If that fails, tools show tags instead
+// of field names.
 void publish_schemas(Store& store, std::int64_t now_milliseconds);
 
 } // namespace janus::detail

@@ -15,7 +15,7 @@ namespace janus::detail {
 
 namespace {
 
-// This is the longest chain of hooks that flush into each other. A circle ends here too.
+// This limits the length of a chain of hooks that activate each other, and ends any cycle.
 constexpr int max_rounds = 8;
 // The last round gets this time even when `--shutdown` is used up, so that one stuck grain does
 // not cost the others their last commit.

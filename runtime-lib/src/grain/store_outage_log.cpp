@@ -19,7 +19,7 @@ void StoreOutageLog::begin(std::string const& grain, StoreFailure const& failure
     log_.write(LogLevel::error, fmt::format("{} {} is the first to fail", failure.text, grain));
 }
 
-// Other grains go on, so nobody can tell when this is over.
+// The end of such a failure is not logged, because writes of other grains say nothing about it.
 void StoreOutageLog::begin_for_row(std::string const& grain, StoreFailure const& failure)
 {
     if (named_.size() > max_named || !named_.insert(grain).second) {

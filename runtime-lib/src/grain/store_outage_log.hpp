@@ -1,6 +1,6 @@
 #pragma once
-// StoreOutageLog: says in the log why the store fails grains: once when that begins and once when
-// it is over, not for each of their messages. Any thread.
+// StoreOutageLog logs a failure of the store once when it begins and once when it ends, instead of
+// once for every failed message. Any thread may use it.
 
 #include <atomic>
 #include <cstdint>
@@ -18,9 +18,9 @@ class StoreOutageLog {
 public:
     explicit StoreOutageLog(Log& log) : log_(log) {}
 
-    // `grain` as people write it: Account("ann").
+    // Reports a failed request. `grain` is a name for the log, such as `Account("ann")`.
     void begin(std::string const& grain, StoreFailure const& failure);
-    // The store has written something. Cheap if there was no trouble.
+    // Reports a successful write. Outside an outage this costs one atomic load.
     void end() noexcept
     {
         if (is_failing_.load(std::memory_order_relaxed)) {
@@ -37,9 +37,9 @@ private:
     Log& log_;
     std::atomic<bool> is_failing_{false};
     Lock lock_;
-    std::string failing_;         // what the log said
-    std::uint64_t failures_ = 0;  // since then
-    std::set<std::string> named_; // grains whose own rows fail
+    std::string failing_;         // the failure that was logged last
+    std::uint64_t failures_ = 0;  // failed requests during this outage
+    std::set<std::string> named_; // grains already logged for a failure of their own row
 };
 
 } // namespace janus::detail

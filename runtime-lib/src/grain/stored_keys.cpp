@@ -1,4 +1,4 @@
-// The keys of a type of grains, from the store alone.
+// Lists the keys of a grain type by reading only the store.
 
 #include <janus/grain.hpp>
 
@@ -13,7 +13,8 @@ namespace janus::detail {
 
 namespace {
 
-// The present one first, as an activation looks for them.
+// Returns the present name and then the former ones, in the order in which an activation tries
+// them.
 std::vector<std::string> stored_names(std::string_view name)
 {
     std::vector<std::string> names{std::string(name)};
@@ -25,15 +26,16 @@ std::vector<std::string> stored_names(std::string_view name)
     return names;
 }
 
-// The smallest key from this one on that may have the prefix. Lengths stand in front of the text,
-// so those that have it lie together for each length, and the rest is skipped (a skip scan).
+// Returns the smallest key from `key` on that may have the prefix. Strings are encoded with their
+// length first, so the matching keys form one range for each length. The scan skips the gaps
+// between these ranges (a skip scan).
 std::string next_candidate(std::string const& key, std::string_view prefix)
 {
     if (prefix.empty()) {
         return key;
     }
     ByteCursor cursor(key);
-    cursor.varint(); // the tuple
+    cursor.varint(); // the key and the length of the tuple
     cursor.varint();
     bool const is_text = (cursor.varint() & 7) == static_cast<unsigned>(WireKind::bytes);
     std::string_view const text = cursor.counted();
@@ -63,7 +65,8 @@ struct Query {
     std::optional<StoreFailure> failure = {};
 };
 
-// A grain that was erased under a later name has left its older row behind.
+// Returns true if the grain was erased under a newer name, which leaves the row of its former name
+// in the store.
 Task<bool> is_superseded(Query& query, std::size_t name, std::string key)
 {
     for (std::size_t later = 0; later < name && !query.keys.contains(key); ++later) {
@@ -81,7 +84,7 @@ Task<bool> is_superseded(Query& query, std::size_t name, std::string key)
     co_return false;
 }
 
-// Keeps the first keys of all names so far.
+// Merges the keys stored under one name into the result, which keeps the `limit` smallest keys.
 Task<> add_keys(Query& query, std::size_t name)
 {
     constexpr std::size_t page = 128;

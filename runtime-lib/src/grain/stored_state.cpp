@@ -13,8 +13,8 @@ bool StoredState::load(StoreRow& row)
         return false;
     }
     Folded const folded = fold_changes(row.bytes);
-    // Further changes would number the elements in another way than the stored ones do. Without an
-    // etag the bytes come from the row of an older name.
+    // A checksum of 0 forces a snapshot. That is needed after folding, which renumbers the
+    // elements, and if the etag is 0, because the bytes then come from the row of a former name.
     checksum_ = folded == Folded::nothing && row.etag != 0 ? row.checksum : 0;
     return folded != Folded::damaged;
 }
@@ -38,7 +38,7 @@ void StoredState::adopt(LiveState& state, std::string loaded)
     advance_baseline(state, Moment::at_rest);
 }
 
-// The state is what is stored.
+// The state must equal what is stored.
 void StoredState::advance_baseline(LiveState& state, Moment moment)
 {
     if (moment != Moment::at_rest || snapshot_.size() < large_value) {
@@ -66,8 +66,8 @@ bool StoredState::has_changed(LiveState& state, Moment moment)
     return false;
 }
 
-// So a state takes at most twice its size in the store, and each snapshot is paid for by as many
-// bytes of changes.
+// The changes must stay smaller than the snapshot. A state therefore takes at most twice its size
+// in the store, and the cost of a snapshot is amortised over as many bytes of changes.
 bool StoredState::may_append(std::size_t size) const
 {
     constexpr std::size_t row_overhead = 32; // about what an engine adds to each change

@@ -1,8 +1,8 @@
 #pragma once
-// StoredState: a grain's state as the store has it, and the next write to it. A small state is
-// encoded, compared and written as a whole. A large one is written as its changes, until those
-// outweigh the snapshot (decision 74). It takes each write for done, since a failed one ends the
-// incarnation. Only the grain's turn uses it.
+// StoredState tracks what the store holds for a grain, and prepares the next write. A small state
+// is encoded, compared and written whole. A large state is written as changes, until these outweigh
+// the snapshot (decision 74). Every write is assumed to succeed, because a failed write ends the
+// incarnation. Only the grain's turns use it.
 
 #include <cstdint>
 #include <memory>
@@ -14,47 +14,49 @@
 
 namespace janus::detail {
 
-// Whether a handler, hook or task is under way, which may hold references into the state.
+// `mid_turn` means that a handler, hook or task is running and may hold references into the state.
 enum class Moment : std::uint8_t { mid_turn, at_rest };
 
 class StoredState {
 public:
-    // Makes one snapshot of the row's bytes. False if they are not what was written.
+    // Folds the row's changes into one snapshot. Returns false if the row is damaged.
     bool load(StoreRow& row);
-    // Once: the state counts as unchanged from here. `loaded` are the bytes that `load` made.
+    // Makes the present state count as unchanged. Call it once, with the bytes that `load`
+    // produced.
     void begin(LiveState& state, std::string_view loaded);
 
     /// Forgets the row, which is being erased. The state counts as unchanged while it equals
     /// `initial`, and its next write is a snapshot.
     void restart(std::string initial);
 
-    // Like `begin`, at rest, for a state that is too `huge` to be encoded just for that. Its first
-    // write is a snapshot, as it is for every state that was stored with changes.
+    // Replaces `begin` for a `huge` state, which would take too long to encode. The grain must be
+    // at rest. The first write is then a snapshot, as it is for every state that was stored with
+    // changes.
     void adopt(LiveState& state, std::string loaded);
     static constexpr std::size_t huge = std::size_t{4} << 20;
     bool has_changed(LiveState& state, Moment moment);
-    // Right after `has_changed`: fills in what to store.
+    // Fills in the bytes to store. Call it right after `has_changed` has returned true.
     void write(LiveState& state, Moment moment, StoreWrite& write);
-    // What was stored last, for a state that goes back to it.
+    // Returns the last stored state as one snapshot, and discards the change log.
     std::string const& rewind();
 
 private:
-    // Only a large state has it.
+    // Only a large state has a change log.
     struct Log {
         Baseline baseline;
-        std::string changes; // stored behind the snapshot
+        std::string changes; // the bytes stored after the snapshot
         std::size_t count = 0;
-        std::string written;  // the last one's operations, while the baseline is still before it
-        bool is_open = false; // that is so
+        std::string written;  // the operations of the last change, while `is_open`
+        bool is_open = false; // the baseline has not yet advanced past the last change
     };
 
     void advance_baseline(LiveState& state, Moment moment);
     bool may_append(std::size_t size) const;
 
     std::string snapshot_;
-    std::string next_; // operations if there is a log, else a snapshot
+    std::string next_; // the next write: operations if there is a log, otherwise a snapshot
     std::unique_ptr<Log> log_;
-    std::uint64_t checksum_ = 0; // of the row; 0 if that holds other bytes than these
+    std::uint64_t checksum_ = 0; // the row's checksum, or 0 if the row holds different bytes
 };
 
 } // namespace janus::detail

@@ -34,13 +34,13 @@ bool fits(GrainType const& type, std::vector<std::string> const& keys)
                        [&](std::string const& key) { return !type.key_text(key).empty(); });
 }
 
-// `shop.Cell[i64]` without its arguments, as `@was` takes it.
+// Removes the type arguments from a name such as `shop.Cell[i64]`, as `@was` expects.
 std::string_view written_name(std::string_view name)
 {
     return name.substr(0, name.find('['));
 }
 
-// How many letters at the beginning and at the end are the same.
+// Returns the combined length of the common prefix and the common suffix.
 std::size_t similarity(std::string_view left, std::string_view right)
 {
     auto const begin = std::mismatch(left.begin(), left.end(), right.begin(), right.end()).first;
@@ -48,14 +48,14 @@ std::size_t similarity(std::string_view left, std::string_view right)
     return static_cast<std::size_t>((begin - left.begin()) + (end - left.rbegin()));
 }
 
-// The most likely present name of the type. One that has rows of its own is it only if nothing but
-// the file was renamed. Null if two are equally likely.
+// Guesses the type that `stored` was renamed to. A type that has rows of its own qualifies only if
+// just the file name differs. Returns null if there is no single best candidate.
 GrainType const* renamed(StoredType const& stored, std::vector<StoredType> const& all,
                          Types const& types)
 {
     for (GrainType const* const type : types) {
         if (written_name(type->name) == written_name(stored.name)) {
-            return type; // with other arguments
+            return type; // only the type arguments differ
         }
     }
     GrainType const* best = nullptr;
@@ -95,7 +95,7 @@ std::string hint_for(StoredType const& stored, GrainType const* now)
                        written_name(now->name), name);
 }
 
-// As far as it can be told without the type.
+// Formats a key if it is a single string or integer. Other keys cannot be shown without their type.
 std::string shown_key(std::string const& key)
 {
     if (auto const text = decode<std::tuple<String>>(key)) {
@@ -105,7 +105,7 @@ std::string shown_key(std::string const& key)
     return number ? " such as " + to_text(*number).to_std() : std::string();
 }
 
-// Empty if the program finds what is stored.
+// Returns an empty string if there is nothing to warn about.
 std::string warning_for(StoredType const& stored, std::vector<StoredType> const& all,
                         Types const& types)
 {

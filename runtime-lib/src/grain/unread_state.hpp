@@ -1,6 +1,6 @@
 #pragma once
-// A grain's type, the file it is in, or the type of its key is changed, and nobody finds what was
-// stored before. Says so when the store is opened.
+// Stored state becomes unreachable when a grain's type or file is renamed, or the type of its key
+// changes. This check warns about such state when the store is opened.
 
 #include <string>
 

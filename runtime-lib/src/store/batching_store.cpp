@@ -76,7 +76,7 @@ void BatchingStore::enqueue(Request&& request)
         LockGuard const guard(lock_);
         queue_.push_back(std::move(request));
         if (has_queued_.exchange(true) || is_polling_) {
-            return; // the thread knows, and telling it is a system call
+            return; // the thread will see the request, so the system call can be saved
         }
     }
     worker_->notify();
@@ -102,7 +102,7 @@ bool BatchingStore::run_once()
     if (running_.capacity() > 4 * max_batch) {
         running_.shrink_to_fit();
     }
-    is_polling_ = true; // who has been answered often asks again at once
+    is_polling_ = true; // a grain often sends its next write right after a completion
     polling_.until([this] { return has_queued_.load(); });
     is_polling_ = false;
     return true;

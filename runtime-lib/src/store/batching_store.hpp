@@ -1,6 +1,6 @@
 #pragma once
-// BatchingStore: a store whose one thread takes what has gathered meanwhile into one transaction,
-// so that many grains share one sync (group commit). An engine says how a batch is run.
+// BatchingStore is the base of the database stores. Its thread runs all queued requests in one
+// transaction, so that many grains share one disk sync (group commit). A subclass implements `run`.
 
 #include <optional>
 #include <span>
@@ -29,11 +29,12 @@ public:
     std::size_t max_value() const { return max_value_; }
 
     enum class Call : std::uint8_t { read, locate, claim, load, commit, release, list, due };
-    // A call, and then its result.
+    // Holds the arguments of a call, and later its result.
     struct Request {
         Call call;
-        StoreWrite write;       // all have its key; `claim` its epoch, `due` its reminder too
-        std::uint64_t from = 0; // of `due`; of `claim`, as are the next two
+        // Every call keeps its key here. `claim` also uses `epoch`, and `due` uses `next_reminder`.
+        StoreWrite write;
+        std::uint64_t from = 0; // used by `due` and `claim`; the next two only by `claim`
         std::uint64_t to = 0;
         bool only_if_owner_dead = false;
         std::uint64_t limit = 0;
@@ -47,19 +48,19 @@ public:
     using Requests = std::span<Request>;
 
 protected:
-    // `name` is for messages.
+    // `name` appears in messages. `max_value` is the size limit of one write, in bytes.
     BatchingStore(std::string name, std::size_t max_value)
         : name_(std::move(name)), max_value_(max_value)
     {}
 
-    // Gives each its result, as if they ran one after the other. On the store's thread.
+    // Fills in the result of each request, as if they ran in order. It runs on the store's thread.
     virtual void run(Requests requests) = 0;
-    // Last in the engine's constructor, and first in its destructor.
+    // A subclass calls `start` last in its constructor, and `stop` first in its destructor.
     void start();
     void stop() { thread_.reset(); }
 
     std::string const& name() const { return name_; }
-    // `is_outcome_unknown`: writes may have happened all the same.
+    // Fails all requests. With `is_outcome_unknown`, their writes may have happened anyway.
     static void fail(Requests requests, StoreFailure const& failure, bool is_outcome_unknown);
 
 private:
@@ -73,12 +74,12 @@ private:
     std::size_t const max_value_;
     Lock lock_;
     std::vector<Request> queue_;
-    std::vector<Request> running_; // they change places, and keep their memory
+    std::vector<Request> running_; // swapped with queue_ to reuse memory
     std::atomic<bool> has_queued_{false};
     std::atomic<bool> is_polling_{false};
     BusyPoll polling_;
     std::optional<WorkThread> thread_;
-    WorkThread* worker_ = nullptr; // the same; still good while it finishes what was asked
+    WorkThread* worker_ = nullptr; // points to thread_, and stays valid while that shuts down
 };
 
 } // namespace janus::detail

@@ -1,5 +1,5 @@
 #pragma once
-// The checksum of a row's bytes: CRC-32, and a bit that keeps it from being 0. Any thread.
+// The checksum of a row is the CRC-32 of its bytes with bit 32 set, because 0 means no checksum.
 
 #include <cstdint>
 #include <string_view>
@@ -8,7 +8,7 @@
 
 namespace janus::detail {
 
-// `before` is that of the bytes which these are appended to.
+// To extend a checksum, pass the checksum of the preceding bytes as `before`.
 inline std::uint64_t checksum_of(std::string_view bytes, std::uint64_t before = 0)
 {
     return std::uint64_t{1} << 32 |

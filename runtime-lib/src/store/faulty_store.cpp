@@ -19,7 +19,7 @@ public:
         maybe_delay([=, this] { store_->load(key, done); });
     }
 
-    // The row may have changed by the time the answer comes.
+    // The result is delayed rather than the request, so that it may be stale when it arrives.
     void locate(StoreKey key, Loaded done) override
     {
         store_->locate(std::move(key),
@@ -45,7 +45,7 @@ public:
         });
     }
 
-    // Not before a commit that was put off: that would find no claim.
+    // A release must not overtake a delayed commit, which would then find no claim.
     void release(StoreKey key) override
     {
         if (late_commits_ == 0) {

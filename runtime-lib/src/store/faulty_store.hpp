@@ -1,6 +1,6 @@
 #pragma once
-// A store with the weaknesses that real ones have: it answers late, or cannot say whether a write
-// was done, or refuses one. For simulations; the faults decide when.
+// Wraps a store for simulations, and injects the faults that real stores have. A request may be
+// delayed or refused, or its outcome may be reported as unknown.
 
 #include <memory>
 

@@ -1,5 +1,6 @@
 #pragma once
-// ForwardingStore: another store, for one that differs from it in a few calls.
+// ForwardingStore passes every call to another store. A decorator overrides the calls that it
+// changes.
 
 #include <janus/store.hpp>
 

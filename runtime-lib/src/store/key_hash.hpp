@@ -1,5 +1,6 @@
 #pragma once
-// StoreKeyHash: for tables in memory; it differs from one build to the next.
+// Hashes a StoreKey for tables in memory. Do not store the hash, because it may differ between
+// builds.
 
 #include <janus/store.hpp>
 

@@ -1,7 +1,8 @@
 #pragma once
-// MemberTable: where an engine decides who belongs to a cluster. It holds one document, which is
-// replaced by compare-and-swap, and a heartbeat for each node; what the document says is the
-// business of `membership`. Any thread may call; `done` runs once, on a thread of the table's.
+// MemberTable is the part of a store that decides who belongs to a cluster. It holds one document,
+// which is replaced by compare-and-swap, and a heartbeat for each node. Only `membership`
+// interprets the document. Any thread may call the table. `done` runs once, on a thread of the
+// table.
 
 #include <cstdint>
 #include <functional>
@@ -10,21 +11,22 @@
 
 namespace janus::detail {
 
-// One transaction, in this order.
+// Describes one transaction. Its steps run in the order of these fields.
 struct TableRequest {
-    std::uint64_t heartbeat_node = 0; // the node whose counter rises; 0 is none
-    std::string report = {};          // what it says of itself
+    std::uint64_t heartbeat_node = 0; // the node whose counter is incremented, or 0 for none
+    std::string report = {};          // that node's report about itself
 
-    // Unless this is empty it replaces the document, if that still has this version
+    // A non-empty document replaces the stored one, provided that the stored one has `version`.
     std::string document = {};
     std::uint64_t version = 0;
-    // and the counter of this node, if any, still stands there.
+    // If `silent` names a node, the replacement also requires that its heartbeat counter still
+    // equals `silent_counter`.
     std::uint64_t silent = 0;
     std::uint64_t silent_counter = 0;
 
-    std::vector<std::uint64_t> forgotten = {}; // nodes whose heartbeats go
-    // Unless it is 0, the one that it was decided on; on another it only beats. A standby counts
-    // the same versions again.
+    std::vector<std::uint64_t> forgotten = {}; // nodes whose heartbeats are deleted
+    // The timeline that this update was computed for, or 0 for any. On another timeline only the
+    // heartbeat is written, because a promoted standby may reuse version numbers.
     std::uint64_t timeline = 0;
 
     TableRequest on_timeline(std::uint64_t present) const
@@ -41,22 +43,23 @@ struct Heartbeat {
     std::string report = {};
 };
 
-// The table afterwards.
+// Holds the contents of the table after a transaction.
 struct TableResult {
-    std::string failure = {}; // unless empty: the cause and the remedy; it may have been written
+    // The cause and a hint if the request failed, or empty. A failed request may have been written.
+    std::string failure = {};
     bool was_replaced = false;
     std::uint64_t version = 0;
     std::string document = {};
     std::vector<Heartbeat> heartbeats = {};
     std::string warning = {};   // how this engine may lose acknowledged writes
-    std::uint64_t timeline = 0; // changes when a standby takes over; 0: there can be none
+    std::uint64_t timeline = 0; // changes when a standby takes over; 0 if there can be none
 };
 
 class MemberTable {
 public:
     using Done = std::function<void(TableResult)>;
     virtual ~MemberTable() = default;
-    // One at a time.
+    // Runs one transaction. The previous one must have completed.
     virtual void exchange(TableRequest request, Done done) = 0;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// What a commit does to a row, where that is held in memory.
+// Applies a commit to a row that is held in memory.
 
 #include <janus/store.hpp>
 

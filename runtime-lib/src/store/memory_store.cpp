@@ -93,7 +93,7 @@ public:
             return found;
         }));
     }
-    std::vector<StoredType> types(StoreUser const&) override { return {}; } // it is new
+    std::vector<StoredType> types(StoreUser const&) override { return {}; } // starts empty
     bool is_shared() const override { return false; }
     std::uint64_t owner() const override { return owner_; }
     void renew_owner() override { owner_ += std::uint64_t{1} << 32; }
@@ -104,7 +104,7 @@ public:
     }
 
 private:
-    // Callbacks run outside of the lock: they may call again.
+    // Callers run their callbacks outside this lock, because a callback may call the store again.
     template <class F> auto locked(F work) -> decltype(work())
     {
         LockGuard const guard(table_->lock);

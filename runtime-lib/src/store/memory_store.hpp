@@ -1,6 +1,6 @@
 #pragma once
-// MemoryRows: rows in memory, for `--store memory` and as the simulator's model of a store that its
-// nodes share. It takes every former owner for dead. Any thread.
+// MemoryRows holds rows in memory, for `--store memory` and for the store that simulated nodes
+// share. It assumes that every former owner of a row is dead. Any thread may use it.
 
 #include <cstdint>
 #include <map>
@@ -14,9 +14,9 @@ class MemoryRows {
 public:
     MemoryRows();
 
-    // As this owner sees them; it is not 0.
+    // Returns a store through which `owner`, which must not be 0, uses the rows.
     std::unique_ptr<Store> open(std::uint64_t owner) const;
-    // For a simulation, which has one thread.
+    // Returns the rows without locking. Only a simulation, which has one thread, may call this.
     std::map<StoreKey, StoreRow>& all();
 
 private:

@@ -11,7 +11,8 @@ namespace janus::detail {
 
 namespace {
 
-// Has no name once it is open, so that it goes with the process. Not in /tmp, which may be memory.
+// The file is unlinked once it is open, so that it disappears with the process. The default folder
+// is /var/tmp, because /tmp may be held in memory.
 class TemporaryDatabase : public SqliteConnection {
 public:
     explicit TemporaryDatabase(std::string const& path = new_file()) : SqliteConnection(path)

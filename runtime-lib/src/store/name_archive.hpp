@@ -1,7 +1,7 @@
 #pragma once
-// NameArchive: a temporary file for the names of grains that sleep. References to grains are plain
-// numbers that nobody counts, so a name must be found again as long as the process runs (decision
-// 80). Any thread; calls wait for the file.
+// NameArchive keeps the names of inactive grains in a temporary file. References to grains are
+// plain numbers without a reference count, so a name must stay resolvable as long as the process
+// runs (decision 80). Any thread may use the archive. Calls block on file access.
 
 #include <cstdint>
 #include <memory>
@@ -25,7 +25,8 @@ public:
     NameArchive();
     ~NameArchive();
 
-    // False if there is no room; none of them was added then. Those it has already are skipped.
+    // Adds the entries that are not archived yet. Returns false, and adds none, if the file cannot
+    // be written.
     bool add(std::span<Entry const> entries);
     std::optional<Entry> find(std::uint32_t generation);
     std::optional<Entry> find(std::string_view type, std::string_view key);
@@ -34,7 +35,7 @@ private:
     struct File;
 
     Lock lock_;
-    std::unique_ptr<File> file_; // from the first `add` on
+    std::unique_ptr<File> file_; // created by the first `add`
 };
 
 } // namespace janus::detail

@@ -30,7 +30,7 @@ std::optional<StoreWrite> RecentWrites::Row::missing_in(StoreRow now) const
     std::uint64_t const before = now.etag;
     for (StoreWrite write : writes) {
         now.epoch = write.epoch;
-        write.restores = !write.appends; // a change needs the very state that it was made to
+        write.restores = !write.appends; // a change applies only to the exact state it was made for
         commit_to(now, write);
     }
     return now.etag == before ? std::nullopt

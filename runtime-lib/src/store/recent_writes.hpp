@@ -1,6 +1,7 @@
 #pragma once
-// RecentWrites: what this node has lately written to the store or found there as its own: the rows
-// of at least the last minute, or 32 MiB. One thread at a time uses it.
+// RecentWrites remembers the rows that this node has recently written or read as their owner, so
+// that it can restore them after a failover. It covers at least the last minute or the last 32 MiB,
+// whichever is less. Not thread-safe.
 
 #include <map>
 #include <optional>
@@ -14,13 +15,14 @@ namespace janus::detail {
 class RecentWrites {
 public:
     struct Row {
-        // A whole state, unless that is too old or too large, and what was appended since.
+        // The last snapshot, unless it is too old or too large, and the changes appended since.
         std::vector<StoreWrite> writes;
-        std::uint64_t owner = 0; // 0: this node has let go of it
+        std::uint64_t owner = 0; // 0 if this node no longer owns the row
         std::uint64_t epoch = 0;
         std::uint64_t etag = 0;
 
-        // What brings the row as it is `now` up to date, as far as that can be done.
+        // Returns a write that brings the stored row `now` as far up to date as `writes` allows, or
+        // nothing if none of them applies.
         std::optional<StoreWrite> missing_in(StoreRow now) const;
     };
     using Rows = std::map<StoreKey, Row>;
@@ -29,7 +31,7 @@ public:
     void written(StoreWrite write, std::uint64_t owner);
     void found(StoreKey const& key, StoreRow const& row);
     void mark_released(StoreKey const& key);
-    // Call once a minute.
+    // Forgets the rows that were not used since the previous call. Call it once a minute.
     void age();
     Rows all() const;
 
@@ -40,7 +42,7 @@ private:
 
     Generation young_;
     Generation old_;
-    std::size_t bytes_ = 0; // of the young, or more
+    std::size_t bytes_ = 0; // an upper bound on the size of young_
 };
 
 } // namespace janus::detail

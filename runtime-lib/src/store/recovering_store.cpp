@@ -11,7 +11,8 @@ constexpr char const* recovering =
 
 } // namespace
 
-// Each call under way holds it; the store answers them on one thread.
+// Every pending store call shares this object, and its destructor reports the result. It needs no
+// lock, because the store runs all callbacks on one thread.
 struct RecoveringStore::Progress : Recovery {
     explicit Progress(std::function<void(Recovery)> call) : done(std::move(call)) {}
     ~Progress() { done(*this); }
@@ -19,7 +20,8 @@ struct RecoveringStore::Progress : Recovery {
     std::function<void(Recovery)> done;
 };
 
-// The last callbacks still use this one, and through it the store.
+// The inner store runs its last callbacks while it is destroyed. They use this object's members and
+// `store_`, so both must stay valid until then.
 RecoveringStore::~RecoveringStore()
 {
     delete store_.get();
@@ -35,7 +37,8 @@ bool RecoveringStore::refuses(Access needed, Loaded const& done) const
     return is_refused;
 }
 
-// The former owner of a grain may be gone, and its last writes with it.
+// Rows that were read are remembered too, because their former owner may be gone and unable to
+// restore its last writes.
 Store::Loaded RecoveringStore::with_recording(StoreKey const& key, Loaded done)
 {
     if (!is_recording_) {
@@ -121,7 +124,7 @@ void RecoveringStore::forget()
 void RecoveringStore::recover(std::uint64_t timeline, std::function<void(Recovery)> done)
 {
     access_ = Access::none;
-    // Behind all that was asked of the former server.
+    // The empty listing is a barrier, which completes after all requests to the former server.
     store_->list({}, 0, [this, timeline, done = std::move(done)](ListResult const&) {
         store_->stay_on(timeline);
         auto const progress = std::make_shared<Progress>(done);
@@ -152,7 +155,7 @@ void RecoveringStore::recover_row(StoreKey const& key, RecentWrites::Row row,
         if (missing) {
             store_->commit(*std::move(missing), [progress](CommitResult const& result) {
                 progress->restored += result.status == StoreStatus::done ? 1 : 0;
-                // In a conflict another node has restored more.
+                // A conflict means that another node has already restored a newer state.
                 progress->has_failed |=
                     result.status > StoreStatus::conflict && !result.failure.is_row_specific;
             });

@@ -1,7 +1,8 @@
 #pragma once
-// RecoveringStore: the store of a node in a cluster, whose server may be replaced by a standby that
-// lacks the last commits. It keeps those, and writes them back before this node writes anything
-// else. No grain changes its owner until all members have done so (decision 81). Any thread.
+// RecoveringStore protects a cluster against a failover to a standby that lacks the last commits.
+// It remembers this node's recent commits, and writes them back before the node writes anything
+// else. No grain changes its owner until all members have done so (decision 81). Any thread may use
+// it.
 
 #include <atomic>
 
@@ -14,11 +15,11 @@ namespace janus::detail {
 class RecoveringStore final : public ForwardingStore {
 public:
     struct Recovery {
-        bool has_failed = false; // it must be tried again
-        bool is_whole = true;    // the rows of this node's grains are as it knows them
+        bool has_failed = false; // the recovery must be retried
+        bool is_whole = true;    // the rows of this node's grains match what the node remembers
         std::size_t restored = 0;
     };
-    // Each allows what those before it do.
+    // Each level includes the levels before it.
     enum class Access : std::uint8_t { none, own_rows, all };
 
     using ForwardingStore::ForwardingStore;
@@ -29,15 +30,16 @@ public:
     void claim(StoreClaim claim, Loaded done) override;
     void commit(StoreWrite write, Committed done) override;
     void release(StoreKey key) override;
-    // Writes are kept from now on.
+    // Also starts to remember writes.
     void stay_on(std::uint64_t timeline) override;
 
-    // Takes all access away, and goes on to that timeline. One at a time.
+    // Blocks all access, switches to `timeline` and writes back what the server lacks. Only one
+    // recovery may run at a time.
     void recover(std::uint64_t timeline, std::function<void(Recovery)> done);
     void allow(Access access) noexcept { access_ = access; }
-    // See RecentWrites.
+    // See `RecentWrites::age`.
     void age();
-    // Others may have written its rows since.
+    // Forgets all remembered writes, because other nodes may have written those rows since.
     void forget();
 
 private:

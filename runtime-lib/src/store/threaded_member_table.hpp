@@ -1,5 +1,6 @@
 #pragma once
-// A MemberTable of an engine whose `TableResult run(TableRequest const&)` blocks.
+// Implements MemberTable by calling an engine's blocking `TableResult run(TableRequest const&)` on
+// a dedicated thread.
 
 #include <utility>
 

@@ -19,7 +19,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::size_t max_unsupervised_lines = 1'000; // of unsupervised actors
+constexpr std::size_t max_unsupervised_lines = 1'000;
 
 std::string_view state_of(Phase phase)
 {
@@ -48,7 +48,7 @@ Level level_of_mailbox(Cell const& cell)
     for (int attempt = 0; attempt < 8; ++attempt) {
         std::uintptr_t const word = cell.inbox.load(std::memory_order_acquire);
         Level const level = inbox_level(word);
-        // Else the newest message may have been taken, and its memory reused, meanwhile.
+        // If the inbox has changed, its newest message may have been taken and its memory reused.
         if (cell.inbox.load(std::memory_order_acquire) == word) {
             return level + backlog;
         }
@@ -127,7 +127,7 @@ private:
         }
     }
 
-    // Those without a supervisor, the oldest first.
+    // Lists the actors that have no supervisor, oldest first.
     void others()
     {
         std::map<std::uint32_t, Cell const*> found;

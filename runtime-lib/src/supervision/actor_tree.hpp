@@ -1,6 +1,7 @@
 #pragma once
-// The text that shows all actors of a system: supervisors with their children, then the others.
-// Any thread; while actors run, each line is true for some moment of its own.
+// Describes all actors of a system as text: first the supervision trees, then the unsupervised
+// actors. Any thread may call it. While actors are running, the lines are not a consistent
+// snapshot.
 
 #include <string>
 

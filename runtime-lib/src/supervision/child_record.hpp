@@ -1,6 +1,7 @@
 #pragma once
-// ChildRecord: what a supervisor remembers of one child. A pending restart is a state of the
-// record, never a timer of its own, so it cannot get lost.
+// ChildRecord holds what a supervisor knows about one child. A pending restart is part of the
+// record rather than a timer of its own, so that it cannot get lost. Times are in milliseconds of
+// the runtime's clock.
 
 #include <compare>
 #include <cstdint>
@@ -16,7 +17,8 @@ namespace janus::detail {
 
 class SupervisionTable;
 
-// Where a child stands in the order of starting: as written, members of a pool where the pool is.
+// The start order of children. It follows the declaration, and the members of a pool share the
+// pool's position.
 struct ChildOrder {
     std::size_t position = 0;
     std::uint64_t number = 0;
@@ -28,7 +30,7 @@ struct ChildRecord {
         down,     // no incarnation
         starting, // on_start has not returned
         running,
-        stopping // was told to end
+        stopping // has been asked to stop
     };
     static constexpr std::int64_t never = std::numeric_limits<std::int64_t>::max();
 
@@ -36,20 +38,20 @@ struct ChildRecord {
 
     ChildSpec spec;
     ChildOrder const order;
-    bool is_member = false;                  // of a pool
-    Address address;                         // its cell, kept while it is restarted
-    Address grain;                           // for which it stands, if any
-    std::shared_ptr<SupervisionTable> inner; // of a supervisor: its children
+    bool is_member = false;                  // the child belongs to a pool
+    Address address;                         // the child's cell, which survives restarts
+    Address grain;                           // the grain that the child represents, if any
+    std::shared_ptr<SupervisionTable> inner; // the child's children, if it is a supervisor
     State state = State::down;
 
-    bool planned = false;       // to be started
-    bool in_group = false;      // by the plan for several; until it has started
-    bool ended = false;         // is not restarted any more
-    bool stop_ordered = false;  // by stop_child
-    std::int64_t due = 0;       // of the restart
-    std::int64_t limit = never; // when starting or stopping has taken too long
-    std::int64_t started = -1;  // when this incarnation began to run; -1 is not yet
-    std::int64_t row = 0;       // restarts in a row
+    bool planned = false;       // a start is pending
+    bool in_group = false;      // part of a group start, until the child has started
+    bool ended = false;         // the child will not be restarted
+    bool stop_ordered = false;  // `stop_child` or `stop` was called for the child
+    std::int64_t due = 0;       // when the pending restart is due
+    std::int64_t limit = never; // the deadline for starting or stopping
+    std::int64_t started = -1;  // when this incarnation finished starting, or -1
+    std::int64_t row = 0;       // counts consecutive restarts, for the backoff
     std::int64_t last_delay = 0;
     std::int64_t restarts = 0;
     Option<ExitReason> last_exit;
@@ -58,7 +60,8 @@ struct ChildRecord {
     std::vector<Reply<void>> stop_waiters;
 
     bool is_alive() const { return state != State::down; }
-    // A transient one that ended normally: only a restart of its group brings it back.
+    // Returns true for a transient child that has ended normally. Only a restart of its group
+    // starts it again.
     bool is_dormant() const
     {
         return ended && !stop_ordered && !is_member &&

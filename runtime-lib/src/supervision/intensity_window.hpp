@@ -1,7 +1,7 @@
 #pragma once
-// IntensityWindow: counts failures of children within the period. The window is stretched by the
-// delays that were waited inside it, or backoff would space the failures so far apart that a child
-// that never works would be restarted for ever.
+// IntensityWindow counts the failures of children within the supervisor's period. The window is
+// extended by the backoff delays inside it. Otherwise the backoff would spread the failures so far
+// apart that a child that never works would be restarted forever. Times are in milliseconds.
 
 #include <cstdint>
 #include <deque>
@@ -14,14 +14,14 @@ class IntensityWindow {
 public:
     explicit IntensityWindow(Intensity limit) : limit_(limit) {}
 
-    // A child failed; true if that is once too often.
+    // Records a failure, and returns true if it exceeds the limit.
     bool failed(std::int64_t now);
-    // A restart will be waited for.
+    // Records the delay before a restart.
     void delayed(std::int64_t now, std::int64_t delay);
 
 private:
-    // A window that grows may reach back to any failure, so only those are forgotten that cannot
-    // change the answer: all but the newest max_restarts + 1, and the delays before these.
+    // The window can grow, so entries cannot be dropped by age. Only the newest max_restarts + 1
+    // failures, and the delays since the first of them, can affect the result and are kept.
     struct Delay {
         std::int64_t at;
         std::int64_t length;

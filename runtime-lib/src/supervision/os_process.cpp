@@ -22,7 +22,7 @@ namespace detail {
 
 namespace {
 
-// A message of the process's thread to the actor.
+// A message to the actor from the thread that watches the process.
 struct OsEvent {
     enum class What : std::uint8_t { output, errors, ended };
     What what;
@@ -65,7 +65,7 @@ public:
 
 private:
     void handle(OsProcess& message);
-    // False once the process has ended.
+    // Returns false once the process has ended.
     bool handle(OsEvent& event);
     template <class Case> void publish(Case const& output);
 
@@ -73,7 +73,7 @@ private:
     List<String> const arguments_;
     List<ActorRef<OsOutput>> subscribers_;
     std::shared_ptr<std::atomic<bool>> const ended_ = std::make_shared<std::atomic<bool>>(false);
-    std::unique_ptr<ChildProcess> process_; // goes first, and its thread with it
+    std::unique_ptr<ChildProcess> process_; // destroyed first, which ends its thread
 };
 
 } // namespace
@@ -104,7 +104,7 @@ ChildProcess::Listener listener_for(Address actor, std::shared_ptr<std::atomic<b
         ended->store(true, std::memory_order_release);
         post_unlimited(
             actor, make_envelope<OsEvent>(OsEvent{OsEvent::What::ended, Bytes(), status, signal}));
-        // Its on_stop waits for the flag, not for the message.
+        // `on_stop` waits for the flag and not for a message, so the cell must be woken explicitly.
         wake(*actor.cell);
     };
     return listener;

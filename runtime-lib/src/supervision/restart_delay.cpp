@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::int64_t min_reset_ms = 10'000;
 
-// Evenly in [0, 1).
+// Returns a uniformly distributed number in [0, 1).
 double fraction(Random& random)
 {
     return static_cast<double>(random.next() >> 11) * 0x1.0p-53;

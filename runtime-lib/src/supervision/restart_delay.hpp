@@ -1,5 +1,5 @@
 #pragma once
-// The two numbers of a restart: how long to wait before it, and when a row of restarts is over.
+// Computes the exponential backoff of restarts. All times are in milliseconds.
 
 #include <cstdint>
 
@@ -8,10 +8,10 @@
 
 namespace janus::detail {
 
-// Milliseconds before the n-th restart in a row; n counts from 1.
+// Returns the delay before the n-th consecutive restart, where n counts from 1.
 std::int64_t restart_delay(Backoff const& backoff, std::int64_t n, Random& random);
 
-// After being up for so many milliseconds a child's next restart is the first of a new row.
+// Returns how long a child must run before its count of consecutive restarts is reset.
 std::int64_t reset_after(Backoff const& backoff, std::int64_t last_delay);
 
 } // namespace janus::detail

@@ -1,6 +1,6 @@
 #pragma once
-// RootSupervisors: the supervisors that stand below no other one, so that all can be found from
-// outside. Any thread.
+// RootSupervisors lists the supervisors that have no parent, so that tools can find every
+// supervision tree. Any thread may use it.
 
 #include <memory>
 #include <string>
@@ -19,7 +19,7 @@ class RootSupervisors {
 public:
     struct Root {
         Address address;
-        std::string_view name; // of its class
+        std::string_view name; // the name of the supervisor's class
         std::shared_ptr<SupervisionTable const> table;
     };
 
@@ -27,11 +27,11 @@ public:
     std::vector<Root> alive();
 
 private:
-    // The lock is held.
+    // The caller holds the lock.
     void drop_dead();
 
     Lock lock_;
-    std::vector<Root> roots_; // in the order of starting
+    std::vector<Root> roots_; // in start order
 };
 
 } // namespace janus::detail

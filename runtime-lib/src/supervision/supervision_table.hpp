@@ -1,6 +1,6 @@
 #pragma once
-// SupervisionTable: what everybody may know of a supervisor's children. The supervisor writes it,
-// any thread reads it.
+// SupervisionTable publishes the status of a supervisor's children. The supervisor writes it, and
+// any thread may read it.
 
 #include <cstdint>
 #include <map>
@@ -23,26 +23,26 @@ public:
     void set(ChildOrder order, ChildStatus status, Address address);
     void remove(ChildOrder order);
 
-    // The part that does not change as long as the child exists.
+    // The properties that do not change while the child exists.
     struct Descriptor {
-        std::string_view name; // of its class
+        std::string_view name; // the name of the child's class
         Protocols protocols;
-        std::shared_ptr<SupervisionTable> inner; // of a supervisor: its own children
-        Address grain;                           // whom the child stands for
+        std::shared_ptr<SupervisionTable> inner; // the child's children, if it is a supervisor
+        Address grain;                           // the grain that the child represents, if any
     };
     void describe(ChildOrder order, Descriptor descriptor);
-    // The children of an earlier incarnation of the supervisor are gone.
+    // Removes the children of the supervisor's previous incarnation.
     void clear();
 
     Address find(String const& id) const;
-    // Nobody if the child takes other messages.
+    // Returns a null address if the child does not accept the wanted protocols.
     Address find(String const& id, Protocols const& wanted) const;
     std::shared_ptr<SupervisionTable> inner(String const& id) const;
     std::shared_ptr<SupervisionTable> inner(Address child) const;
     List<String> ids() const;
     List<ChildStatus> status() const;
 
-    // All there is to show of a child.
+    // Everything that `describe_actors` shows about a child.
     struct ChildView {
         ChildStatus status;
         std::string_view name;
@@ -59,7 +59,7 @@ private:
         Descriptor descriptor;
     };
 
-    // The lock is held.
+    // The caller holds the lock.
     Entry const* entry(String const& id) const;
 
     mutable Lock lock_;

@@ -22,8 +22,8 @@ constexpr ActorKind supervisor_kind{"supervisor", MailboxLimits()};
 // Constructs the child in its own turn.
 class StartCall final : public Call {
 public:
-    // `inner` is the table of a supervisor, null for other children; `cause` the request that waits
-    // for the start, or null.
+    // `inner` is the child's table if it is a supervisor, and otherwise null. `cause` is the
+    // request that waits for the start, or null.
     StartCall(std::shared_ptr<Factory const> factory, std::shared_ptr<SupervisionTable> inner,
               ReplySlot* cause)
         : factory_(std::move(factory)), inner_(std::move(inner)), cause_(cause)
@@ -49,7 +49,8 @@ private:
     RequestShare cause_;
 };
 
-// Stands for a child whose arguments could not be evaluated: its start fails with that error.
+// Replaces the factory of a child whose arguments could not be evaluated, so that its start fails
+// with that error.
 class FailingFactory final : public Factory {
 public:
     FailingFactory(std::exception_ptr failure, std::string_view name)
@@ -215,7 +216,7 @@ void SupervisorBody::describe(ChildRecord& child)
     try {
         descriptor.grain = child.grain = factory.represented_grain(*cell().runtime);
     } catch (Panic const&) {
-        // No key of a grain; its start will say so.
+        // The arguments are not a valid grain key. Starting the child will report that.
     }
     table_->describe(child.order, std::move(descriptor));
 }
@@ -270,7 +271,7 @@ bool SupervisorBody::has_group() const noexcept
                        [](auto const& child) { return child->in_group; });
 }
 
-// The youngest first, and the next only when it is down. True while one is not.
+// Stops children in reverse start order, one at a time. Returns true while one is still alive.
 bool SupervisorBody::stop_some(bool group_only)
 {
     for (auto child = children_.rbegin(); child != children_.rend(); ++child) {
@@ -286,7 +287,7 @@ bool SupervisorBody::stop_some(bool group_only)
     return false;
 }
 
-// The eldest first, and the next only when it has started. True while there is one.
+// Starts the group in start order, one child at a time. Returns true until all have started.
 bool SupervisorBody::start_group()
 {
     for (auto const& child : children_) {
@@ -304,7 +305,7 @@ bool SupervisorBody::start_group()
     return false;
 }
 
-// Those that crashed alone have a delay of their own.
+// Starts the children that restart on their own, each after its own delay.
 void SupervisorBody::start_single()
 {
     for (auto const& child : children_) {
@@ -314,7 +315,8 @@ void SupervisorBody::start_single()
     }
 }
 
-// The request that waits for its start: of a member, of this supervisor, or of one above.
+// Returns the request that waits for this child to start. It may have asked to start a pool member,
+// this supervisor, or one of its ancestors.
 ReplySlot* SupervisorBody::cause_of(ChildRecord const& child) const noexcept
 {
     if (ReplySlot* const waiter = child.start_waiter.reply_slot()) {
@@ -393,12 +395,12 @@ void SupervisorBody::children_have_started()
     }
     std::exchange(start_waiter_, {}).send();
     if (cell().request != 0) {
-        complete_message(cell()); // who started it has what it waited for
+        complete_message(cell()); // the request that caused the start is no longer blocked
     }
     handle_early_exits();
 }
 
-// Ends the supervisor; nothing of this object may be used afterwards.
+// Ends the supervisor and destroys this object.
 Turn SupervisorBody::finish()
 {
     for (auto const& child : children_) {
@@ -422,7 +424,7 @@ Turn SupervisorBody::finish()
 
 void SupervisorBody::discard(ChildRecord& child)
 {
-    // Nobody sees it alive any more, even before it has looked at the signal.
+    // Closing the inbox makes the child appear dead at once, before it has handled the signal.
     child.address.cell->inbox.fetch_or(closed, std::memory_order_acq_rel);
     post_to(child.address, Signal::Kind::discard, ExitReason{ExitReason::shutdown{}});
 }
@@ -436,7 +438,7 @@ void SupervisorBody::kill_children() noexcept
         }
         post_to(child.address, Signal::Kind::kill, ExitReason{ExitReason::killed{}});
         discard(child);
-        // Nobody will be told of its end.
+        // The status is updated here, because this supervisor will not receive the child's exit.
         if (child.is_alive()) {
             child.state = State::down;
             child.last_exit = ExitReason{ExitReason::killed{}};

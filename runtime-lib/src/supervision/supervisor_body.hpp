@@ -1,7 +1,7 @@
 #pragma once
-// SupervisorBody: the inside of a supervisor's cell. Events (a child started, ended, a timer, an
-// order) change the records; `advance` then does the next thing there is to do. At most one plan
-// exists at a time.
+// SupervisorBody is the state machine that runs in a supervisor's cell. Events, such as a child's
+// start or exit, a timer or a command, only update the child records. `advance` then takes the next
+// step. Children that restart together form a group, and there is at most one group at a time.
 
 #include <memory>
 #include <string>
@@ -33,17 +33,18 @@ public:
     Turn work() override;
 
     std::shared_ptr<SupervisionTable> const& table() const { return table_; }
-    // The children of a nested supervisor are found through its parent, restarted or not.
+    // A nested supervisor uses a table that its parent owns, so that references to the table
+    // survive its restarts.
     void use_table(std::shared_ptr<SupervisionTable> table)
     {
         table_ = std::move(table);
         table_->clear();
     }
-    // Answered when the children have started.
+    // The waiter gets its reply when all children have started.
     void set_start_waiter(Reply<void> waiter) { start_waiter_ = std::move(waiter); }
 
-    // Orders, in the supervisor's own turn; what they change is done by `work`.
-    void on_stop_command(Address whom, Reply<void> waiter); // itself or a child
+    // These commands run in the supervisor's own turn, and `work` completes them.
+    void on_stop_command(Address whom, Reply<void> waiter); // `whom` may be a child
     void on_stop_child_command(String const& id, Reply<void> waiter);
     void on_start_child_command(String const& id, std::shared_ptr<Factory const> factory,
                                 Reply<Address> waiter);
@@ -89,7 +90,7 @@ private:
     ChildRecord& add_member(ChildSpec spec, std::size_t position);
     ChildRecord& insert_child(ChildSpec spec, std::size_t position);
     void publish(ChildRecord const& child);
-    // A cell of its own, which is down.
+    // Gives the child a new cell, in the phase `down`.
     void allocate_cell(ChildRecord& child);
     void describe(ChildRecord& child);
     void remove_ended_members();
@@ -100,7 +101,7 @@ private:
                ExitReason const* reason = nullptr, std::string_view text = {}) const noexcept;
 
     std::unique_ptr<Supervisor> supervisor_;
-    std::string_view const name_; // of the type: traces name supervisors that are gone
+    std::string_view const name_; // static, because traces outlive the supervisor
     Strategy strategy_{};
     Backoff backoff_;
     AutoShutdown auto_shutdown_{};
@@ -114,19 +115,19 @@ private:
     std::uint64_t next_number_ = 0;
     std::shared_ptr<SupervisionTable> table_ = std::make_shared<SupervisionTable>();
 
-    // Ends of children that came before all had started; looked at when they have.
+    // An exit of a child during the initial start. It is handled once all children have started.
     struct EarlyExit {
         ChildOrder child;
         ExitReason reason;
     };
     std::vector<EarlyExit> early_exits_;
 
-    std::vector<std::unique_ptr<Signal>> early_signals_; // came before `begin`
+    std::vector<std::unique_ptr<Signal>> early_signals_; // signals that arrived before `begin`
     bool begun_ = false;
-    bool initial_ = true; // the first start of all children is under way
+    bool initial_ = true; // the children are being started for the first time
     bool stopping_ = false;
-    bool dirty_ = false;   // `advance` has something to look at
-    bool pending_ = false; // counted as pending work
+    bool dirty_ = false;   // `advance` needs to run
+    bool pending_ = false; // the runtime counts this supervisor as pending work
     std::int64_t group_due_ = 0;
     ExitReason exit_reason_;
     Timer timer_;

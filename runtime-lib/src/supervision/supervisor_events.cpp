@@ -1,4 +1,4 @@
-// The effects of events on a supervisor's records.
+// How a supervisor updates its child records for each event and command.
 
 #include <algorithm>
 
@@ -73,7 +73,8 @@ void SupervisorBody::child_started(ChildRecord& child)
         return;
     }
     child.state = State::running;
-    // A sibling may have crashed meanwhile: it is then planned anew, and starts once more.
+    // If a sibling has crashed meanwhile, another start is planned and the child stays in the
+    // group.
     child.in_group = child.planned;
     child.limit = ChildRecord::never;
     child.started = now();
@@ -123,7 +124,7 @@ void SupervisorBody::handle_early_exits()
 void SupervisorBody::child_failed(ChildRecord& child, ExitReason const& reason, bool was_starting)
 {
     if (was_starting && child.start_waiter) {
-        child_is_gone(child, false); // the first start of a member
+        child_is_gone(child, false); // a pool member whose first start fails is not restarted
         return;
     }
     if (initial_) {
@@ -135,7 +136,7 @@ void SupervisorBody::child_failed(ChildRecord& child, ExitReason const& reason, 
     bool const wanted = policy == Restart::permanent ||
                         (policy == Restart::transient && (was_starting || reason.is_abnormal()));
     if (!wanted && policy == Restart::transient && child.planned && child.in_group) {
-        announce_restart(child); // its group is about to be restarted, and it with that
+        announce_restart(child); // the child is restarted with its group anyway
         publish(child);
         return;
     }
@@ -150,7 +151,7 @@ void SupervisorBody::child_failed(ChildRecord& child, ExitReason const& reason, 
     plan_restart(child);
 }
 
-// It is not restarted. Only an end of its own may end the supervisor too.
+// Retires a child permanently. Only a child that has ended `by_itself` can trigger auto-shutdown.
 void SupervisorBody::child_is_gone(ChildRecord& child, bool by_itself)
 {
     child.ended = true;
@@ -200,7 +201,8 @@ void SupervisorBody::plan_restart(ChildRecord& child)
     }
 }
 
-// The child takes others along. One plan holds for all: the longest delay counts.
+// Adds the siblings that the strategy restarts with `crashed` to the group. The group waits for the
+// longest delay among its members.
 void SupervisorBody::plan_group(ChildRecord const& crashed)
 {
     group_due_ = has_group() ? std::max(group_due_, crashed.due) : crashed.due;
@@ -256,7 +258,7 @@ void SupervisorBody::begin_stopping(ExitReason reason)
     for (auto const& child : children_) {
         child->planned = false;
         child->in_group = false;
-        publish(*child); // also the one whose end is the reason
+        publish(*child); // includes the child whose exit caused the stop
         announce_stop_of(*child);
     }
 }

@@ -15,7 +15,8 @@ namespace detail {
 
 namespace {
 
-// An order to a supervisor. One that is gone has done it already, or never can.
+// Delivers a command to a supervisor. If the supervisor is not running, the command completes at
+// once, because there is nothing to stop and nothing can be started.
 template <class T, class Do> class CommandCall final : public Call {
 public:
     CommandCall(ReplySlotOf<T>* slot, Do action)
@@ -25,7 +26,7 @@ public:
     void run(Cell& cell) override
     {
         if (cell.body == nullptr) {
-            refuse(); // it waits for its restart
+            refuse(); // the supervisor is waiting for its restart
             return;
         }
         action_(static_cast<SupervisorBody&>(*cell.body), std::move(waiter_));
@@ -49,7 +50,7 @@ template <class T, class Do> void post_command(Address supervisor, ReplySlotOf<T
     post_call(supervisor, std::make_shared<CommandCall<T, Do>>(slot, std::move(action)));
 }
 
-// `stop()` of a supervisor below another one is an order to that one, which must not restart it.
+// Stopping a nested supervisor is a command to its parent, so that the parent does not restart it.
 class StopCommand final : public Call {
 public:
     explicit StopCommand(ReplySlotOf<void>* slot) : slot_(slot) {}

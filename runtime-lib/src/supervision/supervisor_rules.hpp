@@ -1,6 +1,6 @@
 #pragma once
-// What a supervisor and its children were declared with, as plain values for the reference model.
-// Times are in milliseconds.
+// The declared policies of a supervisor and its children, as plain values for the simulator's
+// reference model. Times are in milliseconds.
 
 #include <cstdint>
 #include <string>
@@ -15,7 +15,7 @@ struct ChildRules {
     bool significant = false;
     bool is_pool = false;
     bool restarts_on_pledge = false;
-    std::int64_t shutdown = 5'000; // 0 kills at once, -1 waits for ever
+    std::int64_t shutdown = 5'000; // 0 kills at once, and -1 waits forever
     std::int64_t start_timeout = 10'000;
 };
 
@@ -27,7 +27,7 @@ struct SupervisorRules {
     std::int64_t base = 50;
     std::int64_t cap = 30'000;
     double jitter = 0.2;
-    std::int64_t reset_after = 0; // 0: max(10 s, twice the last delay)
+    std::int64_t reset_after = 0; // 0 means max(10 s, twice the last delay)
 };
 
 } // namespace janus::detail

@@ -1,6 +1,7 @@
 #pragma once
-// Batch: requests as the statements of one transaction. Those of one kind share a statement where
-// their order does not matter, which costs the server far less than one for each.
+// Batch turns requests into the statements of one transaction. Requests of one kind share a
+// statement where their order does not matter, which costs the server far less than one statement
+// each.
 
 #include <functional>
 #include <map>
@@ -15,13 +16,14 @@ class Batch {
 public:
     Batch(Pipeline& server, std::uint64_t owner) : server_(server), owner_(owner) {}
 
-    // Gives each its result. Call once. Throws PostgresError.
+    // Fills in the result of each request. Call it only once. Throws PostgresError.
     void run(BatchingStore::Requests requests);
 
 private:
     using Call = BatchingStore::Call;
     using Request = BatchingStore::Request;
-    // Each of another row, in the order of their keys: nodes that lock alike seldom deadlock.
+    // Requests for distinct rows, sorted by key, because nodes that lock rows in the same order
+    // seldom deadlock.
     using Group = std::vector<Request*>;
     using Rows = Pipeline::Rows;
 
@@ -38,7 +40,7 @@ private:
     Pipeline& server_;
     std::uint64_t const owner_;
     std::map<std::pair<std::string_view, std::string_view>, Request*> gathered_; // by key
-    std::vector<std::function<void(Rows const&)>> result_handlers_; // of each statement's result
+    std::vector<std::function<void(Rows const&)>> result_handlers_; // one for each statement
 };
 
 } // namespace janus::detail

@@ -1,6 +1,6 @@
 #pragma once
-// libpq, loaded when a program first uses PostgreSQL. It brings some twenty other libraries, which
-// no other program should need installed or wait for at its start. Any thread.
+// Loads libpq when a program first uses PostgreSQL. It depends on some twenty other libraries,
+// which other programs should neither need nor spend time loading. Any thread may use it.
 
 #include <dlfcn.h>
 #include <fmt/format.h>
@@ -74,7 +74,7 @@ public:
     decltype(&PQclear) const clear = find("PQclear");
 };
 
-// Throws StoreError.
+// Returns the functions of libpq. Throws StoreError if it cannot be loaded.
 inline Libpq const& pq()
 {
     static Libpq const loaded;

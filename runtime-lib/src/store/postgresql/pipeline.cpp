@@ -29,7 +29,7 @@ struct Parameters {
     std::vector<int> lengths;
 };
 
-// What the URL says outranks the words before it.
+// The parameters before `dbname` are defaults that the URL can override.
 PGconn* connect_to(std::string const& url)
 {
     std::array<char const*, 5> const keys{"connect_timeout", "target_session_attrs",
@@ -52,7 +52,8 @@ Pipeline::Value::Value(std::uint64_t number)
     append_big_endian(encoded_, number, 64);
 }
 
-// Dimensions, whether it may hold NULL, the type, the length, the first index.
+// The header of a binary array holds the number of dimensions, a flag for NULL elements, the
+// element type, the length and the first index.
 Pipeline::Value::Value(Array const& array)
 {
     for (std::uint32_t const word : {1U, 1U, std::uint32_t{array.element_}, array.count_, 1U}) {
@@ -136,14 +137,15 @@ void Pipeline::queue_prepared(char const* name, std::initializer_list<Value> val
                                  all.lengths.data(), all.formats.data(), binary) == 1);
 }
 
-// Sends and receives at once: a server whose answers are not read stops reading.
+// Sends and receives at the same time, because a server stops reading while its results are not
+// read.
 void Pipeline::wait_for_result()
 {
-    constexpr int timeout_ms = 10'000; // milliseconds
+    constexpr int timeout_ms = 10'000;
     PGconn* const connection = connection_.get();
     for (;;) {
         int const unsent = pq().flush(connection);
-        // Else libpq would say for ever that one statement has no more results.
+        // On a broken connection, libpq would report the end of a statement's results forever.
         check(unsent >= 0 && pq().status(connection) == CONNECTION_OK);
         if (pq().isBusy(connection) == 0) {
             return;
@@ -162,7 +164,8 @@ std::vector<Pipeline::Rows> Pipeline::run()
     check(pq().pipelineSync(connection_.get()) == 1);
     std::vector<Rows> results;
     std::optional<PostgresError> error;
-    // One null ends the results of a statement; after two, the answer to the sync will never come.
+    // One null ends the results of a statement. After two in a row, the result of the sync will
+    // never arrive.
     for (int nulls = 0; nulls < 2;) {
         wait_for_result();
         PGresult* const result = pq().getResult(connection_.get());

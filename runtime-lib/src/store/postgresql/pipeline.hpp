@@ -1,6 +1,6 @@
 #pragma once
-// Pipeline: a connection to PostgreSQL on which statements are queued, and then run as one
-// transaction in one round trip. Values travel in binary form. One thread uses it at a time.
+// Pipeline is a connection to PostgreSQL in libpq's pipeline mode. Statements are queued, and then
+// run as one transaction in one round trip. Values are sent in binary form. Not thread-safe.
 
 #include <cstdint>
 #include <initializer_list>
@@ -20,7 +20,8 @@ struct PostgresError : std::runtime_error {
         : std::runtime_error(text), state(std::move(code))
     {}
 
-    // SQLSTATE; the transaction was undone. Empty: the connection is lost, and nobody knows.
+    // The SQLSTATE of a transaction that was rolled back. It is empty if the connection was lost,
+    // in which case the outcome is unknown.
     std::string state;
 };
 
@@ -28,7 +29,7 @@ class Pipeline {
 public:
     class Array;
 
-    // A bigint, or a text or bytea, or NULL.
+    // A parameter of type bigint, text or bytea, or an array of those, or NULL.
     class Value {
     public:
         Value(std::uint64_t number);
@@ -67,17 +68,18 @@ public:
         std::shared_ptr<pg_result> result_;
     };
 
-    // To the first host of the URL that takes writes. All members throw PostgresError.
+    // Connects to the first host of the URL that accepts writes. All methods throw PostgresError.
     explicit Pipeline(std::string const& url);
 
-    // The id of the server's process, as it was said when the connection was made.
+    // Returns the backend's process id as the server announced it when the connection was made.
     std::uint64_t announced_backend() const;
 
     void prepare(char const* name, char const* sql);
     void queue(char const* sql, std::initializer_list<Value> values = {});
     void queue_prepared(char const* name, std::initializer_list<Value> values);
-    // One result for each that was queued, once all are committed. A server that says nothing for
-    // ten seconds counts as lost: no time-out of its own ends a commit that waits for a standby.
+    // Commits the queued statements, and returns one result for each. A server that is silent for
+    // ten seconds counts as lost, because no server-side timeout ends a commit that waits for a
+    // standby.
     std::vector<Rows> run();
 
 private:

@@ -27,7 +27,7 @@ public:
                 CREATE TABLE IF NOT EXISTS janus_members
                 AS SELECT 0::bigint AS version, ''::bytea AS document)");
         }
-        server_->queue("UPDATE janus_members SET version = 0 WHERE false"); // has it the right?
+        server_->queue("UPDATE janus_members SET version = 0 WHERE false"); // checks permission
         server_->queue(R"(
             SELECT count(*) FROM pg_stat_replication
             WHERE current_setting('synchronous_standby_names') = '')");
@@ -71,7 +71,8 @@ private:
             INSERT INTO janus_heartbeats AS h SELECT $1::bigint, 1, now(), $2 WHERE $1::bigint <> 0
             ON CONFLICT (node) DO UPDATE SET counter = h.counter + 1, at = now(), report = $2)",
                      {request.heartbeat_node, request.report});
-        // The lock makes a late beat either come first, or read that its node is dead.
+        // The row lock orders this update with a late heartbeat. Either the heartbeat comes first
+        // and prevents the update, or its node reads that it has been declared dead.
         server.queue(R"(
             UPDATE janus_members SET version = version + 1, document = $1
             WHERE version = $2 AND length($1::bytea) > 0 AND $4::bigint = coalesce(
@@ -95,7 +96,7 @@ private:
     std::string const url_;
     std::optional<Pipeline> server_;
     std::uint64_t timeline_ = timeline_of(*server_);
-    std::uint64_t const number_ = new_owner(*server_); // of its sessions
+    std::uint64_t const number_ = new_owner(*server_); // identifies this table's sessions
     std::string warning_;
 };
 

@@ -1,6 +1,6 @@
 #pragma once
-// The table of members in a PostgreSQL server. A session that has ended proves nothing there: its
-// process may only have lost the connection.
+// The table of members in a PostgreSQL server. The end of a session does not prove that a node is
+// dead, because its process may only have lost the connection.
 
 #include <memory>
 
@@ -8,7 +8,7 @@
 
 namespace janus::detail {
 
-// Makes its tables if they are missing. Throws StoreError.
+// Creates the tables if they are missing. Throws StoreError.
 std::unique_ptr<MemberTable> open_postgresql_members(std::string const& url);
 
 } // namespace janus::detail

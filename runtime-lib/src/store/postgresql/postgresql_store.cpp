@@ -1,5 +1,5 @@
-// The store in a PostgreSQL server: each batch is one transaction on one connection, which is made
-// anew when it is lost.
+// The store in a PostgreSQL server. Each batch is one transaction. The store uses one connection,
+// and reconnects when it is lost.
 
 #include <optional>
 
@@ -17,8 +17,8 @@ namespace janus::detail {
 
 namespace {
 
-// Others in its batch may well succeed: a deadlock (40), a key too long (54), a constraint (23), a
-// damaged page (XX).
+// Returns true for the SQLSTATE classes after which other requests of the batch may still succeed:
+// a deadlock (40), a key that is too long (54), a violated constraint (23) or a damaged page (XX).
 bool concerns_one_row(PostgresError const& error)
 {
     std::string const kind = error.state.substr(0, 2);
@@ -27,7 +27,8 @@ bool concerns_one_row(PostgresError const& error)
 
 class PostgresqlStore final : public BatchingStore {
 public:
-    // With its changes a state may take twice as much, and no value exceeds 1 GB.
+    // The size limit leaves a margin below PostgreSQL's 1 GB per value, because appended changes
+    // can double the size of a state.
     explicit PostgresqlStore(std::string const& url)
         : BatchingStore(url_without_passwords(url), std::size_t{256} << 20), url_(url)
     {
@@ -46,8 +47,8 @@ public:
             refuse(cause_of(error), hint_for(error));
         }
         start();
-        // Without a session this process counts as dead, so an idle one must notice the loss too.
-        // It only reads, which may be all that a tool is allowed.
+        // A process without a session counts as dead, so even an idle store must notice a lost
+        // connection. The probe only reads, because a tool may lack the permission to write.
         heartbeat_.emplace([this] {
             read({}, [](LoadResult const&) {});
             return std::int64_t{1'000'000};
@@ -57,13 +58,14 @@ public:
     {
         heartbeat_.reset();
         stop();
-        // The server takes a moment to notice a closed connection; a successor may be faster.
+        // Unlock explicitly, because a successor may start before the server notices the closed
+        // connection.
         try {
             if (server_) {
                 server_->queue("SELECT pg_advisory_unlock_all()");
                 server_->run();
             }
-        } catch (PostgresError const&) { // then the lock is gone anyway
+        } catch (PostgresError const&) { // the lock has ended with the session
         }
     }
 
@@ -84,7 +86,7 @@ public:
                 found.push_back({std::string(next.bytes(0)), {std::string(next.bytes(1))}});
             }
         } catch (PostgresError const&) {
-            return found; // the first grain will hear of it
+            return found; // the first grain to be loaded will report the error
         }
     }
 
@@ -135,9 +137,9 @@ private:
     }
 
     std::string const url_;
-    std::uint64_t owner_ = 0; // of the session
+    std::uint64_t owner_ = 0; // the owner number that the current session holds
     std::atomic<std::uint64_t> renewed_owner_{0};
-    std::uint64_t timeline_ = 0; // of the session, once that matters
+    std::uint64_t timeline_ = 0; // the session's timeline, or 0 until it is needed
     std::atomic<std::uint64_t> wanted_timeline_{0};
     std::optional<Pipeline> server_;
     std::optional<WatchThread> heartbeat_;

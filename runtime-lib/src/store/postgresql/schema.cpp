@@ -6,10 +6,10 @@ namespace janus::detail {
 
 namespace {
 
-constexpr int process_bits = 22; // all that Linux uses
+constexpr int process_bits = 22; // Linux process ids fit into 22 bits
 
-// Joins say `= ANY`, which leaves the planner no choice but to look each key up. With `=` it walks
-// the whole index if the table was small when it was analysed (PostgreSQL 15), and keeps that plan.
+// The joins use `= ANY`, which forces the planner to look up each key. With `=`, PostgreSQL 15
+// scans the whole index if the table was small when it was analysed, and keeps that plan.
 void prepare_statements(Pipeline& server)
 {
     server.prepare("claim", R"(
@@ -48,8 +48,8 @@ void prepare_statements(Pipeline& server)
         DELETE FROM janus_grains WHERE type = $1 AND key = $2 AND owner = $3 AND etag = 0)");
 }
 
-// The predicate that all safety rests on. The owner is in it because a failover may forget a claim,
-// and then two processes have the same epoch.
+// The condition on owner, etag and epoch is what keeps a replaced owner from writing. It includes
+// the owner because a failover may lose a claim, after which two processes have the same epoch.
 void prepare_commits(Pipeline& server)
 {
     auto const guarded = [](std::string const& columns, std::string const& rest) {
@@ -94,8 +94,8 @@ void prepare_commits(Pipeline& server)
 
 } // namespace
 
-// A pooler makes up the process id that it tells its clients. One that swaps gives a connection
-// that is idle to the next client, or this client another one.
+// A pooler announces a made-up process id to its clients. In transaction mode it also hands an idle
+// server connection to the next client, or moves this client to another connection.
 void reject_transaction_pooler(Pipeline& server, std::string const& url)
 {
     auto const backend_of = [](Pipeline& client) {
@@ -113,7 +113,7 @@ void reject_transaction_pooler(Pipeline& server, std::string const& url)
 
 std::uint64_t create_tables(Pipeline& server)
 {
-    // Who finds them needs no right to make any.
+    // Check first, so that a user of existing tables needs no permission to create any.
     server.queue("SELECT to_regclass('janus_format')");
     if (server.run()[0].is_null(0)) {
         // IF NOT EXISTS alone fails for one of two programs that start together.
@@ -139,7 +139,7 @@ std::uint64_t create_tables(Pipeline& server)
     return server.run().back().number(0);
 }
 
-// Only a transaction that has written waits for them.
+// Makes a dummy write, because only a transaction that has written waits for the standbys.
 void wait_for_standbys(Pipeline& server, std::uint64_t owner)
 {
     server.queue("INSERT INTO janus_grains (type, key, owner) VALUES ('', int8send($1), $1)",
@@ -148,7 +148,8 @@ void wait_for_standbys(Pipeline& server, std::uint64_t owner)
     server.run();
 }
 
-// pg_control_checkpoint() still shows the former one for a while after a promotion.
+// Reads the name of the WAL file, because pg_control_checkpoint() still shows the former timeline
+// for a while after a promotion.
 std::uint64_t timeline_of(Pipeline& server)
 {
     server.queue(R"(
@@ -156,7 +157,7 @@ std::uint64_t timeline_of(Pipeline& server)
     return server.run()[0].number(0);
 }
 
-// Not counted: a failover that forgets would give a number out twice.
+// The number is random, because a counter could hand out a number twice after a failover.
 std::uint64_t new_owner(Pipeline& server)
 {
     server.queue("SELECT (random() * 2 ^ 40)::bigint");
@@ -186,8 +187,9 @@ void queue_session_takeover(Pipeline& server, std::uint64_t number)
 void begin_session(Pipeline& server, std::uint64_t owner)
 {
     server.queue("SHOW synchronous_commit");
-    // Plans are kept, and the tables may be empty now. The rest frees the grains of a machine that
-    // has died within half a minute, not after two hours.
+    // The planner settings force index lookups, because plans are cached and the tables may be
+    // empty now. The TCP settings free the grains of a dead machine within half a minute instead of
+    // two hours.
     for (char const* const setting :
          {"SET enable_seqscan = off", "SET enable_hashjoin = off", "SET enable_mergejoin = off",
           "SET enable_material = off", "SET plan_cache_mode = force_generic_plan", "SET jit = off",

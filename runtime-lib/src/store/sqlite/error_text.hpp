@@ -1,5 +1,5 @@
 #pragma once
-// Explains an error of SQLite to whoever runs the program: the cause and the remedy.
+// Explains an SQLite error to the person who runs the program, with its cause and a hint.
 
 #include <string>
 
@@ -14,7 +14,7 @@ struct Explanation {
 
 Explanation explain(SqliteError const& error);
 
-// The same for the log, with the path.
+// Returns the path and the explanation as one line for the log.
 std::string log_line_for(std::string const& path, SqliteError const& error);
 
 } // namespace janus::detail

@@ -6,7 +6,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::size_t max_write_bytes = 0x1FFFF; // that SQLite's files take
+constexpr std::size_t max_write_bytes = 0x1FFFF; // the limit of SQLite's file layer
 constexpr sqlite3_int64 header_size = 32;
 
 } // namespace
@@ -16,7 +16,7 @@ GatheredWrites& GatheredWrites::of(sqlite3_file* log)
     return static_cast<GatheredWrites&>(const_cast<sqlite3_io_methods&>(*log->pMethods));
 }
 
-// The file may know itself by its methods.
+// Restores the real method table during the call, because the file may identify itself by it.
 int GatheredWrites::call(auto method, auto... arguments)
 {
     sqlite3_io_methods const* const before = std::exchange(log_->pMethods, real_);
@@ -25,8 +25,8 @@ int GatheredWrites::call(auto method, auto... arguments)
     return code;
 }
 
-// Whatever else is done with the file ends the gathering, unless no page has been written yet: a
-// log that begins anew syncs its header first.
+// Any other operation on the file ends the buffering, unless no page has been written yet. The
+// exception is needed because a log that restarts syncs its header first.
 template <auto method, class... Arguments>
 int GatheredWrites::flush_and_call(sqlite3_file* log, Arguments... arguments)
 {

@@ -1,7 +1,8 @@
 #pragma once
-// GatheredWrites: SQLite makes two system calls for each page that a commit adds to its log. While
-// this lives, adjacent writes wait for the sync and leave in one. Only around a COMMIT that syncs:
-// SQLite shows the pages to others after that, and if it does not come, the commit has failed.
+// SQLite makes two system calls for each page that a commit adds to its write-ahead log. While a
+// GatheredWrites object exists, adjacent writes are buffered until the sync and written in one
+// call. Use it only around a COMMIT that syncs. That is safe because SQLite shows the pages to
+// other connections only after the sync, and a commit that does not reach the sync has failed.
 
 #include <string>
 
@@ -11,7 +12,7 @@ namespace janus::detail {
 
 class GatheredWrites : sqlite3_io_methods {
 public:
-    // `buffer` is lent, for its memory.
+    // The caller provides `buffer`, so that its memory is reused between commits.
     GatheredWrites(sqlite3* database, std::string& buffer);
     ~GatheredWrites() { end(); }
     GatheredWrites(GatheredWrites const&) = delete;
@@ -30,7 +31,7 @@ private:
     sqlite3_file* log_ = nullptr;
     sqlite3_io_methods const* real_ = nullptr;
     std::string& buffer_;
-    sqlite3_int64 end_ = 0; // of the buffer, in the file
+    sqlite3_int64 end_ = 0; // the file offset at which the buffered bytes end
 };
 
 } // namespace janus::detail

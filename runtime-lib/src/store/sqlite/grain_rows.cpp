@@ -152,7 +152,7 @@ CommitResult GrainRows::write(StoreWrite const& write)
     if (!first && !is_piece && try_fast_write(write)) {
         return {StoreStatus::done, write.expect_etag + 1};
     }
-    // The row takes the place of the claim.
+    // The first write replaces the claim with a row.
     bool const written = first ? release(write.key) && write_row(insert_, write, is_piece)
                                : write_row(update_, write, is_piece);
     if (written && !first && !write.appends) {
@@ -210,7 +210,7 @@ StoreRow GrainRows::read_without_pieces(StoreKey const& key)
 
 StoreRow GrainRows::with_pieces(StoreKey const& key, StoreRow row)
 {
-    if (!row.has_state || !row.bytes.empty()) { // the bytes are either here or there
+    if (!row.has_state || !row.bytes.empty()) { // a row that has bytes has no pieces
         return row;
     }
     for (bind_key(pieces_, key); pieces_.step();) {

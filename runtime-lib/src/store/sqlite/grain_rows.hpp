@@ -1,9 +1,11 @@
 #pragma once
-// GrainRows: what the store does with one grain, within the transaction of its caller. A grain that
-// was stored has a row, which names its owner; one that was not has a claim while it is awake.
-// Claims have a small table of their own: a lookup leaves the large one as it is. The bytes of a
-// state are either in its row or in its pieces: SQLite writes a row anew whenever a column
-// changes, so a large value and what is appended to it lie apart.
+// GrainRows runs the store's operations on single grains, inside the caller's transaction.
+//
+// A grain that has been stored has a row in `grains`, which names its owner. An active grain that
+// was never stored has an entry in the small table `claims` instead, so that activating it does not
+// modify the large table. The bytes of a state are either in its row or in the table `pieces`.
+// Large states and appended changes go there, because SQLite rewrites a whole row whenever one
+// column changes.
 
 #include <cstdint>
 #include <string>
@@ -24,12 +26,12 @@ public:
     LoadResult claim(StoreClaim const& claim);
     ListResult list(StoreKey const& from, std::uint64_t limit);
     ListResult due(std::int64_t from, std::int64_t until, std::uint64_t limit);
-    // Reads the row and makes this process the owner, unless another one is and lives.
+    // Reads the row and makes this process the owner, unless another living process owns it.
     LoadResult load(StoreKey const& key);
     CommitResult write(StoreWrite const& write);
-    // False if this process had no claim.
+    // Returns false if this process had no claim.
     bool release(StoreKey const& key);
-    // After an error, before the transaction can end.
+    // Resets all statements. After an error, the transaction cannot end until this is called.
     void reset() noexcept;
 
 private:
@@ -37,26 +39,27 @@ private:
     StoreRow read_without_pieces(StoreKey const& key);
     StoreRow with_pieces(StoreKey const& key, StoreRow row);
     LoadResult take_over(StoreClaim const& claim, StoreRow row);
-    // True if it changed a row.
+    // Returns true if the statement has changed a row.
     bool write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece);
-    // The usual write touches neither the index of reminders nor the pieces. False if it is none.
+    // Handles the usual write, which touches neither the reminder index nor the pieces. Returns
+    // false if the general path is needed.
     bool try_fast_write(StoreWrite const& write);
     std::int64_t& cached_row_id(StoreKey const& key);
-    // 0: nobody.
+    // Returns the owner of the grain's claim, or 0 if there is no claim.
     std::int64_t claimant(StoreKey const& key);
-    // True if it changed a row.
+    // Returns true if the statement has changed a row.
     bool run(SqliteStatement& statement);
 
     StoreFile& file_;
-    std::string const row_id_; // its expression
-    // By the hash of the key. They are hints, which spare the search in the index.
+    std::string const row_id_; // the SQL expression for the row id
+    // Caches row ids by the hash of the key, to save the index lookup. An entry may be wrong.
     std::vector<std::int64_t> row_ids_;
     SqliteStatement find_;
     SqliteStatement select_;
     SqliteStatement take_over_;
     SqliteStatement insert_;
     SqliteStatement update_;
-    SqliteStatement update_plain_; // of a row without pieces whose next reminder stays
+    SqliteStatement update_plain_; // for a row without pieces whose next reminder is unchanged
     SqliteStatement copy_to_piece_;
     SqliteStatement empty_row_;
     SqliteStatement claimant_;

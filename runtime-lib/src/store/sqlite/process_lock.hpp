@@ -1,7 +1,7 @@
 #pragma once
-// ProcessLock: how processes that share a store know which of them are alive. Each holds a lock on
-// the byte of a file that its number names; the operating system drops it when the process ends,
-// however it ends. Any thread may use it.
+// ProcessLock lets the processes that share a store see which of them are alive. Each process locks
+// one byte of a file, at the offset of its number. The operating system releases the lock when the
+// process ends, even after a crash. Any thread may use it.
 
 #include <cstdint>
 #include <string>
@@ -10,13 +10,13 @@ namespace janus::detail {
 
 class ProcessLock {
 public:
-    // Throws std::system_error if the file cannot be made.
+    // Throws std::system_error if the file cannot be opened or created.
     explicit ProcessLock(std::string const& path);
     ~ProcessLock();
     ProcessLock(ProcessLock const&) = delete;
     ProcessLock& operator=(ProcessLock const&) = delete;
 
-    // Takes the byte of this number; false if somebody holds it.
+    // Locks the byte of this number. Returns false if it is already locked.
     bool hold(std::int64_t number);
     void release(std::int64_t number);
     bool is_held(std::int64_t number) const;

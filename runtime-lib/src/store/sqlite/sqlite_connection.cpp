@@ -12,14 +12,14 @@ namespace janus::detail {
 
 namespace {
 
-// There is no connection if memory was short.
+// `handle` is null if opening the connection ran out of memory.
 SqliteError error_of(sqlite3* handle, int extended_code)
 {
     int const code = extended_code & 0xFF;
     if (handle == nullptr) {
         return SqliteError(code, sqlite3_errstr(code));
     }
-    // SQLite does not keep that of a COMMIT.
+    // SQLite does not record the `errno` of a failed COMMIT.
     int const last = sqlite3_system_errno(handle) != 0 ? sqlite3_system_errno(handle) : errno;
     bool const of_system = code == SQLITE_IOERR || code == SQLITE_CANTOPEN;
     return SqliteError(code, sqlite3_errmsg(handle), of_system ? last : 0);
@@ -93,8 +93,8 @@ std::int64_t SqliteConnection::last_row_id() const
     return sqlite3_last_insert_rowid(handle_);
 }
 
-// SQLite's own handler soon tries only ten times a second, and hardly ever finds the gap between
-// two transactions of a busy process.
+// SQLite's own busy handler soon backs off to ten attempts a second, and then hardly ever hits the
+// gap between two transactions of a busy process.
 void SqliteConnection::wait_when_busy()
 {
     auto const nap = [](void*, int attempts) {
@@ -140,7 +140,7 @@ SqliteStatement& SqliteStatement::bind(int index, std::string_view text)
     return *this;
 }
 
-// An empty view may point nowhere, which SQLite would take for NULL.
+// An empty view may hold a null pointer, which SQLite would bind as NULL.
 SqliteStatement& SqliteStatement::bind_blob(int index, std::string_view bytes)
 {
     char const* const data = bytes.empty() ? "" : bytes.data();

@@ -1,6 +1,6 @@
 #pragma once
-// SqliteConnection and SqliteStatement: the little of SQLite's interface the store needs, with
-// exceptions in place of result codes. One thread uses a connection at a time.
+// Thin wrappers for the parts of SQLite's interface that the store needs. They throw SqliteError
+// instead of returning result codes. One thread at a time may use a connection.
 
 #include <cstdint>
 #include <stdexcept>
@@ -18,9 +18,9 @@ public:
         : std::runtime_error(text), code_(code), system_error_(system_error)
     {}
 
-    // SQLite's primary result code.
+    // Returns SQLite's primary result code.
     int code() const { return code_; }
-    // The `errno` behind it, 0 if there is none.
+    // Returns the underlying `errno`, or 0 if there is none.
     int system_error() const { return system_error_; }
 
 private:
@@ -28,7 +28,8 @@ private:
     int system_error_;
 };
 
-// They take a lock for each allocation. For the whole process, before it has threads.
+// Turns off SQLite's memory statistics, which take a lock for each allocation. This affects the
+// whole process, and must be called before it starts threads.
 void skip_sqlite_statistics();
 
 class SqliteConnection {
@@ -40,16 +41,16 @@ public:
     SqliteConnection& operator=(SqliteConnection const&) = delete;
 
     void run(char const* sql);
-    // Runs without an exception; false if it failed.
+    // Returns false on failure, instead of throwing.
     bool try_run(char const* sql) noexcept;
     std::int64_t number(char const* sql);
     std::string text(char const* sql);
     int changes() const;
     bool in_transaction() const;
     std::int64_t last_row_id() const;
-    // For about five seconds, while another connection writes.
+    // Makes statements retry for about five seconds while another connection is writing.
     void wait_when_busy();
-    // Appends a large value, without the copy that a statement makes of it.
+    // Appends a large value to `to`, avoiding the extra copy that a statement would make.
     void read_blob(char const* table, char const* column, std::int64_t row_id, std::string& to);
     sqlite3* handle() const { return handle_; }
 
@@ -64,16 +65,16 @@ public:
     SqliteStatement(SqliteStatement const&) = delete;
     SqliteStatement& operator=(SqliteStatement const&) = delete;
 
-    // The bytes stay in place until `reset`. After that every parameter is bound anew.
+    // Strings are not copied, and must stay valid until `reset`. Bind them again after that.
     SqliteStatement& bind(int index, std::string_view text);
     SqliteStatement& bind_blob(int index, std::string_view bytes);
     SqliteStatement& bind_null(int index);
     SqliteStatement& bind(int index, std::uint64_t number);
     SqliteStatement& bind(int index, std::int64_t number);
 
-    // True while there is a row.
+    // Returns true if there is another result row.
     bool step();
-    // One that gives no rows; it is reset, also if it fails.
+    // Runs a statement that returns no rows, and resets it even if it fails.
     void run();
     std::int64_t number(int column) const;
     std::string bytes(int column) const;

@@ -1,5 +1,5 @@
-// The table of members in an SQLite file. All are on one machine: a free lock proves a death, and
-// nothing here needs to outlive a power cut.
+// The table of members in an SQLite file. All members run on one machine, so a free process lock
+// proves that a member is dead, and nothing here needs to survive a power cut.
 
 #include "store/sqlite/error_text.hpp"
 #include "store/sqlite/sqlite_store.hpp"

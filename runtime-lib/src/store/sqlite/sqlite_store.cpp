@@ -24,12 +24,13 @@ std::vector<StoredType> SqliteStore::types(StoreUser const& user)
     try {
         return types_in(name(), file_, user);
     } catch (SqliteError const&) {
-        return {}; // who needs the damaged part will hear of it
+        return {}; // a grain that needs the damaged part will report the error
     }
 }
 
-// One transaction for all. Where a request fails, nothing of it stays; then those before it, the
-// request itself and those behind it have a transaction each: only what fails alone has failed.
+// Runs all requests in one transaction. If one fails, the transaction is rolled back. The earlier
+// requests, the failed one and the later ones are then retried in three separate transactions, so
+// that a request fails only if it fails on its own.
 void SqliteStore::run(Requests requests)
 {
     if (requests.empty()) {
@@ -51,7 +52,7 @@ void SqliteStore::run(Requests requests)
     } catch (std::bad_alloc const&) {
         error = SqliteError(SQLITE_NOMEM, "out of memory");
     }
-    // SQLite has ended the transaction itself, and perhaps not by undoing it.
+    // If SQLite has ended the transaction by itself, it may have committed it.
     bool const is_outcome_unknown = stage == Stage::commit && !file_.connection().in_transaction();
     roll_back();
     if (stage == Stage::begin || requests.size() == 1) {
@@ -66,8 +67,9 @@ void SqliteStore::run(Requests requests)
     run(requests.subspan(reached + 1));
 }
 
-// After a COMMIT that failed. If it was carried out all the same, writes are in conflict with
-// themselves; who asked for them can tell.
+// Retries the requests one by one after a failed COMMIT. If that COMMIT took effect anyway, each
+// write conflicts with its own first attempt. The status is then `unknown`, so that the caller
+// checks the `write_id`.
 void SqliteStore::run_each(Requests requests, bool was_outcome_unknown)
 {
     for (Request& request : requests) {
@@ -78,17 +80,18 @@ void SqliteStore::run_each(Requests requests, bool was_outcome_unknown)
     }
 }
 
-// A claim need not outlive the machine, since no process does.
+// Only batches with commits are synced. A claim need not survive a power cut, because its process
+// does not either.
 void SqliteStore::begin(Requests requests)
 {
     bool const syncs = std::any_of(requests.begin(), requests.end(),
                                    [](Request const& request) { return bool(request.committed); });
     if (syncs != syncs_) {
-        syncs_.reset(); // one that fails may have had its effect
+        syncs_.reset(); // a failed PRAGMA may still have taken effect
         file_.connection().run(syncs ? "PRAGMA synchronous=FULL" : "PRAGMA synchronous=NORMAL");
         syncs_ = syncs;
     }
-    // Who only looks, as a backup does, holds up no writer.
+    // A batch that only reads, as a backup does, must not block writers.
     bool const is_read_only = std::all_of(requests.begin(), requests.end(), [](Request const& one) {
         return one.call == Call::read || one.call == Call::locate || one.listed;
     });

@@ -1,5 +1,5 @@
 #pragma once
-// SqliteStore: the store in an SQLite file (WAL, synchronous=FULL).
+// SqliteStore keeps grains in an SQLite file, in WAL mode with synchronous=FULL.
 
 #include "store/batching_store.hpp"
 #include "store/sqlite/grain_rows.hpp"
@@ -18,7 +18,7 @@ public:
     std::unique_ptr<MemberTable> open_members() override;
 
 private:
-    enum class Stage : std::uint8_t { begin, requests, commit }; // of a transaction
+    enum class Stage : std::uint8_t { begin, requests, commit }; // how far a transaction got
 
     void run(Requests requests) override;
     void run_each(Requests requests, bool was_outcome_unknown);
@@ -33,7 +33,7 @@ private:
     SqliteStatement begin_writing_{file_.connection(), "BEGIN IMMEDIATE"};
     SqliteStatement commit_{file_.connection(), "COMMIT"};
     std::string log_buffer_;
-    std::optional<bool> syncs_ = true; // each commit
+    std::optional<bool> syncs_ = true; // whether commits sync; empty if unknown
 };
 
 } // namespace janus::detail

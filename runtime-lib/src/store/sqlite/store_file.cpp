@@ -78,7 +78,7 @@ try : connection_(checked_path(path)), lock_((prepare(path), path + ".processes"
            "Check the permissions of the folder, or choose another file with --store PATH.");
 }
 
-// Looks before it writes anything: a foreign or newer file stays as it is.
+// The checks come before any write, so that a foreign or newer file stays unchanged.
 void StoreFile::prepare(std::string const& path)
 {
     connection_.wait_when_busy();
@@ -117,8 +117,9 @@ void StoreFile::prepare(std::string const& path)
     }
 }
 
-// Two connections that change to it at the same time would wait for each other for ever, so SQLite
-// refuses one of them at once. A transaction does wait, for as long as the other one takes.
+// Two connections that switch to WAL mode at the same time would deadlock, so SQLite refuses one of
+// them without waiting. An empty transaction does wait for the other connection, and the switch is
+// then retried.
 void StoreFile::use_write_ahead_log()
 {
     constexpr int attempts = 100;
@@ -150,7 +151,7 @@ void StoreFile::create_tables()
                     " PRIMARY KEY (type, key))");
 }
 
-// Columns that older programs do without, in the same store.
+// Adds what older programs can ignore, so that the format version need not change.
 void StoreFile::add_optional_columns()
 {
     connection_.run("CREATE TABLE IF NOT EXISTS claims ("
@@ -164,8 +165,9 @@ void StoreFile::add_optional_columns()
     }
 }
 
-// A program of format 1 would take a state whose bytes are in pieces for an empty one. It refuses
-// the store from its next start on, so only those that run now are in danger.
+// A program of format 1 would mistake a state that is stored in pieces for an empty one. It refuses
+// an upgraded store when it starts, so the upgrade only has to check for programs that are running
+// now.
 void StoreFile::upgrade_to_pieces(std::string const& path)
 {
     ProcessLock const others(path + ".processes");
@@ -184,8 +186,8 @@ void StoreFile::upgrade_to_pieces(std::string const& path)
     connection_.run("PRAGMA user_version=2");
 }
 
-// A process that sees the number also sees the lock. A number is taken again if the store was
-// deleted while another process used it.
+// The lock is taken before the commit, so that a process that sees the number also sees the lock. A
+// number can already be locked if the store was deleted while another process was using it.
 void StoreFile::take_number()
 {
     std::string const insert =
@@ -209,7 +211,7 @@ void StoreFile::renew_number()
     lock_.release(own_number_.exchange(next));
 }
 
-// They are in nobody's way, but would stay if their grains are never used again.
+// Such claims are harmless, but would stay forever if their grains are never used again.
 void StoreFile::delete_claims_of_dead_processes()
 try {
     std::vector<std::int64_t> owners;
@@ -225,7 +227,7 @@ try {
         }
     }
 } catch (SqliteError const&) {
-    return; // the next start may be able to
+    return; // the next start tries again
 }
 
 bool StoreFile::has_row_ids()

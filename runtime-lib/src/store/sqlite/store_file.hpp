@@ -1,6 +1,6 @@
 #pragma once
-// StoreFile: an SQLite file that has been checked to be a store of ours and to be in a state we can
-// use. Opening throws StoreError and then has changed nothing. One thread uses it at a time.
+// StoreFile opens an SQLite file, checks that it is a usable Janus store, and upgrades its format.
+// If the constructor throws StoreError, it has changed nothing. One thread at a time may use it.
 
 #include <atomic>
 #include <cstdint>
@@ -16,14 +16,15 @@ public:
     explicit StoreFile(std::string const& path);
 
     SqliteConnection& connection() { return connection_; }
-    // This process's number in the store.
+    // Returns the number that identifies this process in the store.
     std::int64_t own_number() const { return own_number_; }
-    // Any thread. The low 32 bits stay.
+    // Switches to a new number with the same low 32 bits. Any thread may call it.
     void renew_number();
     bool is_alive(std::int64_t number) const { return lock_.is_held(number); }
-    // The grains of an older store have none, and stay so: it takes long to copy them all.
+    // Returns false for an older store whose table `grains` is WITHOUT ROWID. Such a table is not
+    // converted, because copying it would take too long.
     bool has_row_ids();
-    // The operating system's id of a process that used the store.
+    // Returns the operating system's id of a process that has used the store.
     std::int64_t process_id(std::int64_t number);
 
 private:

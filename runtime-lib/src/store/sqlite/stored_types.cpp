@@ -8,7 +8,7 @@ namespace janus::detail {
 
 namespace {
 
-// Names have no line ends.
+// Type names never contain a line break.
 std::string lines_of(std::vector<std::string> const& names)
 {
     std::string lines;
@@ -27,7 +27,7 @@ void add_lines(std::string const& lines, std::set<std::string>& names)
     }
 }
 
-// The types of the program's earlier processes are noted with this one.
+// Deletes the entries of this program's dead processes, which the entry of this process replaces.
 void forget_ended(SqliteConnection& connection, StoreFile const& file, std::string const& program)
 {
     SqliteStatement mine(connection, "SELECT number FROM processes WHERE number < ?2"
@@ -46,9 +46,9 @@ void forget_ended(SqliteConnection& connection, StoreFile const& file, std::stri
     }
 }
 
-// Each process notes its program, what that knows, and the number of the program's first process.
-// Who has started since then knows of this program, and shares the store on purpose. One that has
-// not may be the same program under another name.
+// Each process records its program, the program's types, and the number of the program's first
+// process. Another program that has started since then shares the store on purpose. A program that
+// has not may be this program under a former name, so its types do not count.
 std::set<std::string> types_of_others(SqliteConnection& connection, StoreFile const& file,
                                       StoreUser const& user)
 {
@@ -71,8 +71,8 @@ std::set<std::string> types_of_others(SqliteConnection& connection, StoreFile co
     return known;
 }
 
-// Old keys and new ones lie at different ends if the type of the key has changed. A type whose rows
-// there are all erased counts as gone.
+// Samples both ends of the key range, because old and new keys sort to different ends if the key's
+// type has changed. A type counts as gone if all sampled rows are erased.
 std::vector<std::string> some_keys(SqliteConnection& connection, std::string const& type)
 {
     std::vector<std::string> keys;
@@ -96,7 +96,7 @@ std::vector<StoredType> types_in(std::string const& path, StoreFile const& file,
 {
     SqliteConnection connection(path);
     connection.wait_when_busy();
-    connection.run("PRAGMA synchronous=NORMAL"); // nothing is lost with it
+    connection.run("PRAGMA synchronous=NORMAL"); // this record need not be durable
     connection.run("BEGIN IMMEDIATE");
     std::set<std::string> const others = types_of_others(connection, file, user);
     connection.run("COMMIT");

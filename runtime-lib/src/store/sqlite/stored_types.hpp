@@ -1,6 +1,6 @@
 #pragma once
-// The types in a store, and which of them belong to other programs. Reads through a connection of
-// its own, so any thread may ask.
+// Lists the grain types in a store, and which of them belong to other programs. It opens its own
+// connection, so any thread may call it.
 
 #include <string>
 #include <vector>
@@ -11,7 +11,7 @@
 
 namespace janus::detail {
 
-// Notes in the store what the user knows. Throws SqliteError.
+// Also records in the store which types `user` knows. Throws SqliteError.
 std::vector<StoredType> types_in(std::string const& path, StoreFile const& file,
                                  StoreUser const& user);
 

@@ -1,8 +1,9 @@
 #pragma once
-// The encoding of state and messages, as constants and the smallest steps. A record is a row of
-// fields, each `varint(tag << 3 | kind)` and a value; the tag is a hash of the field's name.
-// Numbers are varints, texts and records carry their length in front. Equal values have equal
-// bytes. Decoding never reads outside what it is given. No shared state; any thread may use it.
+// The constants and primitives of the binary format for state and messages, which resembles
+// Protocol Buffers. A record is a sequence of fields. A field is a key, `varint(tag << 3 | kind)`,
+// followed by a value. The tag is a hash of the field's name. Integers are varints, and strings and
+// records have a length prefix. Equal values have equal bytes. Decoding never reads outside its
+// input. Any thread may use these functions.
 
 #include <cstdint>
 #include <string>
@@ -15,18 +16,19 @@ namespace janus::detail {
 enum class WireKind : std::uint8_t {
     unsigned_number = 0, // varint
     float64 = 1,         // 8 bytes, little endian
-    bytes = 2,           // varint length, then the bytes of a text, record, list or sum
+    bytes = 2,           // varint length, then the bytes of a string, record, list or sum
     float32 = 3,         // 4 bytes, little endian
-    null = 4,            // nothing: an option without content
-    some = 5,            // a kind and a value: an option in an option
+    null = 4,            // an empty option; no bytes follow
+    some = 5,            // an option inside an option; a kind and a value follow
     signed_number = 6,   // varint of the zigzag form
     mixed = 7            // only in the header of a list: each element carries its kind
 };
 
-// Records inside records, lists inside lists, and so on.
+// Limits how deeply records and collections may nest, so that decoding cannot exhaust the stack.
 inline constexpr int max_nesting = 64;
 
-// 29 bits, never 0. "#7" is the tag 7 itself.
+// Returns the tag of a field, which is the FNV-1a hash of its name folded to 29 bits, and never 0.
+// A name such as "#7" yields the tag 7.
 constexpr std::uint32_t field_tag(std::string_view name)
 {
     if (name.starts_with('#')) {
@@ -49,7 +51,7 @@ inline void append_varint(std::string& out, u128 value)
 {
     value < 0x80 ? out.push_back(static_cast<char>(value)) : append_long_varint(out, value);
 }
-// A varint length and the bytes.
+// Appends the length as a varint, and then the bytes.
 void append_counted(std::string& out, std::string_view bytes);
 void append_fixed(std::string& out, std::uint64_t value, int bytes);
 
@@ -62,8 +64,8 @@ constexpr i128 unzigzag(u128 value)
     return static_cast<i128>(value >> 1) ^ -static_cast<i128>(value & 1);
 }
 
-// Takes steps off the front of some bytes. After the first step that does not fit, `failed` stays
-// true and every step yields zero.
+// Reads primitives from the front of a byte string. After the first malformed or truncated read,
+// `failed` stays true and every read returns zero or an empty view.
 class ByteCursor {
 public:
     ByteCursor() = default;
@@ -79,7 +81,7 @@ public:
         return value;
     }
     std::uint64_t fixed(int bytes);
-    // A varint length and so many bytes.
+    // Reads a varint length, and returns that many bytes.
     std::string_view counted()
     {
         u128 const size = varint();
@@ -91,7 +93,7 @@ public:
         rest_.remove_prefix(taken.size());
         return taken;
     }
-    // Steps over a value; nesting below it is not looked at.
+    // Skips a value without validating what is nested in it.
     void skip(WireKind kind) { kind == WireKind::bytes ? void(counted()) : skip_other(kind); }
 
     bool at_end() const { return rest_.empty(); }

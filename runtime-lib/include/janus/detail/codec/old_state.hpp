@@ -1,7 +1,7 @@
 #pragma once
-// OldState: the stored state of a grain as an older version of the program wrote it, for the steps
-// of `migrate`. Fields are read by name, as the type the reader wants; a field that is absent or of
-// another type ends the activation with StorageFailed. A value; one thread uses it.
+// Gives the steps of a schema migration (`migrate`) access to the state that an older revision of a
+// grain has stored. Fields are read by name, as the type that the caller asks for. `get` ends the
+// activation with StorageFailed if a field is absent or has another type. Not thread-safe.
 
 #include <string>
 #include <string_view>
@@ -31,7 +31,7 @@ public:
         return value;
     }
 
-    // False, and the value as it was, if the field is absent or of another type.
+    // Returns false, and leaves `value` unchanged, if the field is absent or has another type.
     template <class T> bool read(std::string_view name, T& value) const
     {
         std::string_view const field = find(detail::field_tag(name));
@@ -48,11 +48,11 @@ public:
         return true;
     }
 
-    // The fields of a newer form of the state hide those of the older one.
+    // Adds the fields of a newer form of the state, which hide older fields of the same name.
     void overlay(std::string const& newer) { bytes_ = newer + bytes_; }
 
 private:
-    // Key and value of the first field with the tag, or nothing.
+    // Returns the key and value of the first field with this tag, or an empty view.
     std::string_view find(std::uint32_t tag) const;
     [[noreturn]] static void refuse(std::string_view name);
 
@@ -61,7 +61,8 @@ private:
 
 namespace detail {
 
-// Takes over the fields that still have their name and a type that fits; for `serialize`.
+// An archive for `serialize` that loads the fields whose name and type are still compatible with
+// the old state, and leaves the other fields unchanged.
 class CompatibleFieldReader {
 public:
     using is_saving = std::false_type;

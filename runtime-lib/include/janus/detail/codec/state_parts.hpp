@@ -1,7 +1,6 @@
 #pragma once
-// StateParts: an archive that takes a state apart into what can be stored on its own: its fields,
-// those of the structs among them, and the elements of the collections among these. One thread uses
-// it.
+// StateParts is an archive that splits a state into the parts that can be stored separately. These
+// are its fields, the fields of nested structs, and the elements of collections. Not thread-safe.
 
 #include <algorithm>
 #include <cstdint>
@@ -12,8 +11,9 @@
 
 namespace janus::detail {
 
+// Reaches the journal inside a collection, which records the elements that have changed.
 struct JournalAccess {
-    // Null if the collection has no storage.
+    // Returns null if the collection has not allocated any storage.
     template <class C> static Journal const* journal(void const* place)
     {
         C const& all = *static_cast<C const*>(place);
@@ -26,7 +26,8 @@ struct JournalAccess {
         }
     }
 
-    // Of a collection with a journal. False if no element has this offset from the first number.
+    // Encodes the element whose number is `offset` above the journal's first number. Returns false
+    // if there is no such element. The collection must have a journal.
     template <class C>
     static bool write(StateWriter& writer, void const* place, std::int64_t offset)
     {
@@ -43,7 +44,8 @@ struct JournalAccess {
             }
             writer.write_element(*entry);
         } else {
-            // A hole has the number of the entry behind it, or a smaller one.
+            // The slots are sorted by number, because an empty slot's number is at most that of the
+            // next entry.
             auto const& slots = all.table_.get()->slots();
             auto const* const after =
                 std::partition_point(slots.data(), slots.data() + slots.size(),
@@ -56,8 +58,9 @@ struct JournalAccess {
         return true;
     }
 
-    // Gives the new baseline, or 0 for a collection that gets no journal. With `renumber` the
-    // elements count from 0 again. The elements move if they were shared.
+    // Starts a journal and returns its baseline, or 0 if this collection cannot have a journal.
+    // With `renumber`, the elements are numbered from 0 again. Shared storage is copied, which
+    // invalidates references to the elements.
     template <class C> static std::uint64_t begin(void* place, bool renumber)
     {
         C& all = *static_cast<C*>(place);
@@ -100,17 +103,17 @@ public:
     using is_saving = std::true_type;
     using is_loading = std::false_type;
 
-    // Valid during `visit`.
+    // A type-erased part of the state. It is valid only during `visit`.
     struct Part {
         void* value;
         void (*write)(StateWriter& writer, std::uint32_t tag, void const* value);
-        // Null but for collections, see JournalAccess.
+        // The remaining members are null unless the part is a collection. See JournalAccess.
         Journal const* (*journal)(void const* value) = nullptr;
         bool (*write_element)(StateWriter& writer, void const* value,
                               std::int64_t offset) = nullptr;
         std::uint64_t (*begin_journal)(void* value, bool renumber) = nullptr;
     };
-    // The tags of the fields that lead to a part, its own last.
+    // The tags of the fields that lead to a part, ending with the part's own tag.
     using Path = std::vector<std::uint32_t>;
 
     template <class T> StateParts& operator&(boost::serialization::nvp<T> const& field)
@@ -138,7 +141,7 @@ public:
         path_.pop_back();
     }
 
-    // Compared by its bytes, also if it is a collection.
+    // Visits the value as one part that is compared by its encoding, even if it is a collection.
     template <class T> void show_whole(std::uint32_t tag, T const& value)
     {
         path_.push_back(tag);

@@ -1,8 +1,7 @@
 #pragma once
-// StateReader: the archive that decodes what StateWriter wrote, with the interface of a
-// Boost.Serialization input archive. Absent fields keep the value they had; unknown ones are kept,
-// skipped or refused. Whatever the bytes are, it neither crashes nor allocates more than a small
-// multiple of their size; `failed()` tells that they were no valid encoding. One thread uses it.
+// StateReader decodes what StateWriter has encoded, and has the interface of a Boost.Serialization
+// input archive. An absent field keeps its present value. Malformed input sets `failed()`; it never
+// causes a crash, or an allocation of more than a small multiple of its size. Not thread-safe.
 
 #include <bit>
 #include <cstdint>
@@ -28,7 +27,7 @@ public:
     using is_saving = std::false_type;
     using is_loading = std::true_type;
 
-    // The bytes outlive the reader.
+    // `bytes` must outlive the reader.
     explicit StateReader(std::string&& bytes, Unknown policy = Unknown::keep) = delete;
     explicit StateReader(std::string_view bytes, Unknown policy = Unknown::keep)
         : policy_(policy), kept_(&unknown_)
@@ -51,7 +50,7 @@ public:
         return *this & field;
     }
 
-    // The fields of `record` at the top level; call once.
+    // Reads the top-level fields into `record`. Call it only once.
     template <class T> void read_record(T& record)
     {
         if constexpr (detail::Record<T>) {
@@ -59,10 +58,11 @@ public:
         }
         close();
     }
-    // `name` is what errors call it.
+    // Reads the field with this tag. `name` is used only in error messages.
     template <class T>
     void read_field(std::uint32_t tag, T& value, std::string_view name = std::string_view());
-    // A lone value, as `encode` writes it: it must be there and be all there is.
+    // Reads a single value as `encode` writes it. Returns false if the value is absent or
+    // malformed, or if the input has unknown fields.
     template <class T> bool read_single(T& value)
     {
         bool const is_there = !frame_.cursor.at_end();
@@ -72,17 +72,18 @@ public:
     }
 
     bool failed() const { return failed_; }
-    // Why, as a sentence that names the place: "`lines[0].count` is stored as i64, the program
-    // wants String"; empty unless failed.
+    // Returns why decoding failed, or an empty string. An example is "`lines[0].count` is stored as
+    // i64, but the program expects String".
     std::string const& reason() const { return reason_; }
-    // True if a field was met that this program does not know.
+    // Returns whether the input had a field that this program does not know.
     bool saw_unknown() const { return saw_unknown_; }
-    // The first one that the program has and the bytes have not, with its place; or empty.
+    // Returns the path of the first field that the program expected but the input lacked, or an
+    // empty string.
     std::string const& absent_field() const { return absent_field_; }
-    // An unknown field beside one of the program that is not stored: it may have got another name.
+    // A struct that has both an unknown field and an absent one, which suggests a renamed field.
     struct Rename {
-        std::string place;     // of the struct, empty for the state itself
-        std::string_view name; // that is not stored
+        std::string place;     // the path of the struct, or empty for the state itself
+        std::string_view name; // the absent field
     };
     Option<Rename> const& likely_rename() const { return rename_; }
     UnknownFields take_unknown() { return std::move(unknown_); }
@@ -90,20 +91,21 @@ public:
 private:
     using Kind = detail::WireKind;
 
-    // A field that was passed over on the way to another one.
+    // An encoded field that has not been decoded yet.
     struct RawField {
         std::uint32_t tag;
         Kind kind;
         std::string_view field; // key and value
         std::string_view value;
     };
-    // One record being read: fields normally come in the order they are asked for.
+    // The state of one record being read. Fields normally arrive in the order in which they are
+    // requested, and the others wait in `passed`.
     struct Frame {
         detail::ByteCursor cursor;
         std::vector<RawField> passed;
-        std::string_view absent; // the first field that was not there
+        std::string_view absent; // the name of the first requested field that was absent
     };
-    // The way to the value being read: the name of a field, or the number of an element.
+    // One step of the path to the value being read: a field name or an element index.
     struct Step {
         static constexpr std::size_t no_element = static_cast<std::size_t>(-1);
         Step const* outer;
@@ -112,19 +114,19 @@ private:
     };
 
     void open(std::string_view bytes) { frame_ = Frame{detail::ByteCursor(bytes), {}, {}}; }
-    // Keeps or refuses what nobody asked for.
+    // Ends a record, and applies the policy to the fields that were never requested.
     void close();
     bool next(RawField& found);
     bool find(std::uint32_t tag, RawField& found);
     std::string place() const;
-    // `what` follows the name of the place: "is missing".
+    // `what` is a predicate such as "is missing". The path of the value is put before it.
     void fail(std::string_view what);
     void fail_as(Kind stored, std::string_view wanted);
     void fail_to_fit(std::string_view wanted);
     void fail_in_length(std::size_t stored, std::size_t wanted);
     bool descend();
 
-    // Runs `read` on the fields in `bytes`, which lie below `tag`.
+    // Calls `read` with `bytes` as the current record.
     template <class Read> void read_nested(std::string_view bytes, Read read);
     template <class T> void read_value(Kind kind, detail::ByteCursor& from, T& value);
     template <class T> void read_body(std::string_view body, T& value);
@@ -133,7 +135,7 @@ private:
     template <class T> void read_sequence(std::string_view body, T& value);
     template <class T> void read_ordered(std::string_view body, T& value);
     template <class T> void read_array(std::string_view body, T& value);
-    // `add` says whether it took the element: a set does not take one twice.
+    // `add` returns whether it has inserted the element, which a set does not do for a duplicate.
     template <class T, class Add> void read_elements(std::string_view body, Add add);
     template <class T> void read_sum(std::string_view body, T& value);
     template <class T> void read_result(std::string_view body, T& value);
@@ -143,7 +145,7 @@ private:
 
     Unknown policy_;
     UnknownFields unknown_;
-    UnknownFields* kept_; // where unknown fields of this value go
+    UnknownFields* kept_; // receives the unknown fields of the current value
     Frame frame_;
     Step const* step_ = nullptr;
     std::string reason_;

@@ -1,5 +1,5 @@
 #pragma once
-// The templates of StateReader: how each shape of value is decoded.
+// The member templates of StateReader, which decode each kind of value.
 
 #include <janus/detail/codec/state_reader.hpp>
 
@@ -7,7 +7,8 @@ namespace janus {
 
 namespace detail {
 
-// Whether no box in the value is empty: an absent field must not leave one behind.
+// A field may be absent only if its default value has no empty box, because a program cannot use an
+// empty box.
 template <class T> bool has_no_empty_box(T const& value)
 {
     bool whole = true;
@@ -29,7 +30,7 @@ template <class T> bool has_no_empty_box(T const& value)
     return whole;
 }
 
-// The name of a type in errors.
+// Returns the name of a type for error messages.
 template <class T> constexpr std::string_view wanted_name()
 {
     if constexpr (std::is_same_v<T, String>) {
@@ -196,7 +197,7 @@ template <class T> void StateReader::read_body(std::string_view body, T& value)
     }
 }
 
-// Integers of either sign and any width, as long as the value fits.
+// Accepts an integer of either sign and any width, as long as the value fits.
 template <class T> void StateReader::read_number(Kind kind, detail::ByteCursor& from, T& value)
 {
     using Number =
@@ -226,7 +227,8 @@ template <class T> void StateReader::read_float(Kind kind, detail::ByteCursor& f
     }
 }
 
-// Every element takes at least one byte, so a count beyond the rest is refused before it costs.
+// Every element takes at least one byte, so a count larger than the remaining input is rejected
+// before anything is allocated.
 template <class T, class Add> void StateReader::read_elements(std::string_view body, Add add)
 {
     detail::ByteCursor from(body);
@@ -238,7 +240,7 @@ template <class T, class Add> void StateReader::read_elements(std::string_view b
         return fail("is damaged");
     }
     UnknownFields* const outer = kept_;
-    UnknownFields below; // of one element
+    UnknownFields below; // the unknown fields of one element
     kept_ = &below;
     std::size_t taken = 0;
     for (std::size_t i = 0; i < count && !failed_; ++i) {
@@ -280,7 +282,8 @@ template <class T> void StateReader::read_sequence(std::string_view body, T& val
     read_elements<typename T::value_type>(body, [&](auto&& element) {
         detail::add_element(made, std::move(element));
         bool const is_new = made.len() != count;
-        // Without a field that the program does not know, two elements of a set can be one.
+        // Two elements of a set can become equal when a field that this program does not know is
+        // left out.
         if (!is_new && !(detail::SetShape<T> && saw_unknown_)) {
             fail("has a duplicate key");
         }
@@ -294,7 +297,7 @@ template <class T> void StateReader::read_sequence(std::string_view body, T& val
 }
 
 // Stored changes append their elements, so the stored order may differ from the collection's. The
-// marks of unknown fields must be in the stored order, like the fields themselves.
+// fingerprints must be in the stored order, like the unknown fields that they belong to.
 template <class T> void StateReader::read_ordered(std::string_view body, T& value)
 {
     using Stored = List<typename T::value_type>;

@@ -1,7 +1,7 @@
 #pragma once
-// StateWriter: the archive that encodes a value. It has the interface of a Boost.Serialization
-// output archive, so one `serialize` of name-value pairs serves it too. `failed()` tells that a
-// value nests too deep. One thread uses a writer.
+// StateWriter encodes a value. It has the interface of a Boost.Serialization output archive, so
+// that one `serialize` function works for both. `failed()` reports that a value nests too deeply.
+// Not thread-safe.
 
 #include <bit>
 #include <cstdint>
@@ -31,7 +31,7 @@ concept TimeShape = std::is_same_v<T, Duration> || std::is_same_v<T, Timestamp>;
 template <class T>
 concept SequenceShape = ListLike<T> || SetShape<T> || MapShape<T> || ArrayShape<T>;
 
-// The stored names of a sum's cases.
+// Returns the stored names of a sum's cases.
 template <class T> constexpr auto const& case_keys()
 {
     if constexpr (requires { type_info<T>::stored_cases; }) {
@@ -41,7 +41,7 @@ template <class T> constexpr auto const& case_keys()
     }
 }
 
-// The kind a type is always encoded with; `mixed` if it depends on the value.
+// Returns the kind that `T` is always encoded with, or `mixed` if that depends on the value.
 template <class T> constexpr WireKind static_kind()
 {
     if constexpr (std::is_enum_v<T>) {
@@ -69,13 +69,12 @@ template <class T> constexpr WireKind static_kind()
 
 class StateWriter {
 public:
-    // As Boost's archives say which direction they have.
+    // Boost's archives declare their direction in this way.
     using is_saving = std::true_type;
     using is_loading = std::false_type;
 
-    // `kept` outlives the writer; its fields are written back behind the known ones, and follow the
-    // elements of collections that have changed. `depth`: how many values are around what it
-    // writes.
+    // `kept` holds unknown fields, which are written back after the known ones, and must outlive
+    // the writer. `depth` is the nesting depth of the place where the output will be inserted.
     explicit StateWriter(UnknownFields* kept = nullptr, int depth = 0) : kept_(kept), depth_(depth)
     {}
 
@@ -95,7 +94,7 @@ public:
         return *this & field;
     }
 
-    // The fields of `record` at the top level; call once.
+    // Writes the fields of `record` at the top level. Call it only once.
     template <class T> void write_record(T const& record)
     {
         if constexpr (detail::Record<T>) {
@@ -110,17 +109,17 @@ public:
         kept_ = nested_in(outer, tag);
         std::size_t const key = bytes_.size();
         detail::append_varint(bytes_, std::uint64_t{tag} << 3);
-        // The kind sits in the low bits of the key's first byte.
+        // The kind occupies the three low bits of the key's first byte.
         auto const kind = static_cast<unsigned>(write_value(value));
         bytes_[key] = static_cast<char>(static_cast<unsigned char>(bytes_[key]) | kind);
         kept_ = outer;
     }
 
-    // As it stands in a collection.
+    // Writes a value as an element of a collection, which has no key.
     template <class T> void write_element(T const& element);
 
-    // Marks by which the elements of a collection are found again, see UnknownFields. `As` is
-    // the kind of collection that the elements belong to.
+    // Returns a fingerprint for each element; see UnknownFields. `As` is the type of collection
+    // that the elements belong to.
     template <class T, class As = T>
     static std::vector<ElementFingerprint> fingerprints_of(T const& collection);
 
@@ -133,7 +132,7 @@ private:
 
     static UnknownFields* nested_in(UnknownFields* fields, std::uint32_t tag);
     void write_kept();
-    // Writes a length in front of what was appended since `start`.
+    // Inserts a length prefix before the bytes that were appended since `start`.
     void close_counted(std::size_t start);
     bool descend();
     void ascend() { --depth_; }
@@ -147,7 +146,7 @@ private:
     template <class T> void write_case(std::uint32_t tag, T const& payload);
 
     std::string bytes_;
-    UnknownFields* kept_ = nullptr; // of the value being written
+    UnknownFields* kept_ = nullptr; // the unknown fields of the value being written
     int depth_ = 0;
     bool failed_ = false;
 };

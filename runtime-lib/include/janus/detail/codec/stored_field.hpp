@@ -1,7 +1,7 @@
 #pragma once
-// stored_field(name, value, key): a name-value pair of `serialize` whose stored form has another
-// name than the field has now: the one it was stored under before, or "#7", a tag. For everybody
-// but the codec it is a name-value pair like the others.
+// `stored_field(name, value, key)` makes a name-value pair for `serialize` that is stored under
+// `key` instead of `name`. The key is a former name of the field, or an explicit tag such as "#7".
+// All archives except those of the codec see an ordinary name-value pair.
 
 #include <string_view>
 
@@ -22,8 +22,8 @@ template <class T> StoredField<T> stored_field(char const* name, T& value, std::
     return StoredField<T>(name, value, key);
 }
 
-// local_field(value): a part that has no encoding, such as a function. Archives pass over it, but
-// for those that must know that the value is not all they see.
+// Wraps a field that has no encoding, such as a function. An archive skips it, unless the archive
+// overloads `operator&` for it because it must know that such a field exists.
 template <class T> class LocalField {
 public:
     explicit LocalField(T& value) : value_(value) {}

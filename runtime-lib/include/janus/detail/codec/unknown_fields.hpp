@@ -1,7 +1,7 @@
 #pragma once
-// UnknownFields: what another version of the program stored and this one does not know, kept while
-// a grain is active and written back with its state, wherever in the state it was. A value; not
-// shared between threads.
+// UnknownFields holds the fields that another version of the program has stored and this version
+// does not know. They are kept while the grain is active, and written back to the same places in
+// its state. Not thread-safe.
 
 #include <cstdint>
 #include <map>
@@ -11,34 +11,35 @@
 
 namespace janus {
 
-// By what an element of a collection is found again, though others were added, removed or sorted:
-// hashes of what the program knows of it.
+// Identifies an element of a collection after other elements were added, removed or reordered. The
+// hashes cover only the fields that the program knows.
 struct ElementFingerprint {
-    std::uint64_t whole = 0; // of a map's entry: the key
-    std::uint64_t first = 0; // the first field of a struct, often its name; else as `whole`
+    std::uint64_t whole = 0; // hashes the element, or only the key of a map entry
+    // Hashes a struct's first field, often its name; otherwise equals `whole`
+    std::uint64_t first = 0;
 
     friend bool operator==(ElementFingerprint const&, ElementFingerprint const&) = default;
 };
 
-// Of an element as the codec writes it.
+// `encoded` is the element as the codec writes it.
 ElementFingerprint fingerprint_of(std::string_view encoded, bool is_struct);
 
 class UnknownFields {
 public:
-    // Whole fields, key and value, in the order they were read.
+    // Complete fields with their keys, in the order in which they were read.
     std::string bytes;
-    // By the tag of the field, or of the case, that leads to the record.
+    // The unknown fields of nested records, by the tag of the field or case that holds the record.
     std::map<std::uint32_t, UnknownFields> nested;
-    // Of a collection, in its order when it was read or last written: as many as it has elements,
-    // or none if no element has unknown fields.
+    // For a collection, one entry per element, in the order in which the collection was last read
+    // or written. Both vectors are empty if no element has unknown fields.
     std::vector<UnknownFields> elements;
     std::vector<ElementFingerprint> fingerprints;
 
     bool is_empty() const { return bytes.empty() && nested.empty() && elements.empty(); }
 
-    // Gives the elements to those of the collection as it is now. One that is the same goes where
-    // it went; one that was changed is known by its first field, or by its neighbours. What
-    // belonged to elements that are gone is dropped.
+    // Reorders `elements` to match the collection as it is now. An unchanged element is recognised
+    // by its whole hash, and a changed one by its first field or its neighbours. The unknown fields
+    // of removed elements are dropped.
     void realign(std::vector<ElementFingerprint> now);
 };
 

@@ -1,7 +1,9 @@
 #pragma once
-// GrainActivation: one grain as this process knows it. It stays while incarnations come and go,
-// holds back what a turn sends until its state is stored, and puts the grain to sleep when it is
-// idle. All but the constructor runs in the turns of the grain's own cell.
+// GrainActivation manages the life of one grain in this process. It exists as long as the grain has
+// a cell, and so spans several incarnations, each of which lasts from an activation to a
+// deactivation or crash. It holds back what a turn sends until the state is stored, and deactivates
+// the grain when it is idle. Except for the constructor, everything runs in the turns of the
+// grain's own cell.
 
 #include <atomic>
 #include <cstdint>
@@ -33,10 +35,10 @@ struct StoreRow;
 struct StoreWrite;
 enum class Unknown : std::uint8_t;
 
-// Why an activation ends, as on_deactivate is told.
+/// Tells `on_deactivate` why the grain is being deactivated.
 enum class DeactivationReason : std::uint8_t { idle, memory, requested, shutdown, migrating };
 
-// When the state of a grain is stored (`@persist`).
+/// Selects when the state of a grain is stored (`@persist`).
 enum class Persist : std::uint8_t { turn, interval, deactivate, manual, never };
 
 namespace detail {
@@ -59,20 +61,21 @@ struct GrainType {
     std::int64_t idle_timeout_ms;
     Persist persist;
     std::int64_t persist_interval_ms;
-    Unknown unknown; // stored fields that the program does not know
+    Unknown unknown; // what to do with stored fields that the program does not know
     std::span<std::string_view const> former_names;
     Body* (*make_body)(Cell&, GrainActivation&, std::string const& key);
-    // The key as people write it, `("ann")`; empty if it is none of this type.
+    // Formats an encoded key, as in `("ann")`. Returns an empty string if the bytes are not a key
+    // of this type.
     std::string (*key_text)(std::string const& key);
     ActorKind const* kind;
-    std::span<std::string_view const> capabilities; // that its node must offer
-    bool can_migrate;                               // all that it must keep is in its row
-    bool has_transient;                             // fields that begin anew when it wakes
-    bool hibernates; // between messages its object is all that it has
+    std::span<std::string_view const> capabilities; // what a node must offer to host the grain
+    bool can_migrate;   // the row holds everything that the grain must keep
+    bool has_transient; // some fields are reset at each activation
+    bool hibernates;    // between messages, all of its state is in its object
     bool has_reminder_hook;
 };
 
-// The body of an activation, as the activation sees it.
+// The type-erased interface through which GrainActivation reaches the user's grain object.
 class Grain : public Body {
 public:
     explicit Grain(GrainActivation& activation);
@@ -80,21 +83,21 @@ public:
     Grain(Grain const&) = delete;
     Grain& operator=(Grain const&) = delete;
 
-    // Makes the object anew, with its initial state.
+    // Creates or replaces the object, with its initial state.
     virtual void construct() = 0;
     virtual void encode(StateWriter& writer) const = 0;
     virtual void show(StateParts& parts) = 0;
     virtual void decode(StateReader& reader) = 0;
     /// Runs the hook and then `complete_reminder`. The type must have the hook.
     virtual Behaviour on_reminder(String name, Timestamp at) = 0;
-    // Takes over what still fits of the state of an older revision.
+    // Copies the fields of an older revision whose name and type are still compatible.
     virtual void adopt(OldState const& old) = 0;
-    // Runs the step of `migrate` that begins at the revision and says where it led; 0: there is
-    // none.
+    // Runs the schema migration step that starts at `revision`. Returns the resulting revision, or
+    // 0 if there is no such step.
     virtual std::uint32_t migrate(std::uint32_t revision, OldState const& old) = 0;
 
     GrainActivation& activation() { return *activation_; }
-    // Null while it hibernates.
+    // The activation is null while the grain hibernates.
     void set_activation(GrainActivation* activation);
 
 private:
@@ -105,16 +108,16 @@ private:
 
 class GrainActivation final : public Pooled, public Activation {
 public:
-    // The key outlives the activation.
+    // `key` must outlive the activation.
     GrainActivation(GrainHost& host, GrainType const& type, std::string const& key, Cell& cell);
     ~GrainActivation() override;
     GrainActivation(GrainActivation const&) = delete;
     GrainActivation& operator=(GrainActivation const&) = delete;
 
-    // Before its first turn.
+    // Restores a grain that has hibernated. Call it before the cell's first turn.
     void resume(std::unique_ptr<Hibernation> kept);
 
-    // -- for the turn, see Activation
+    // -- Called by the turn; see Activation
     Step try_activate() override;
     bool try_release() override;
     bool hibernate() override;
@@ -127,30 +130,30 @@ public:
     void ended(Phase phase, ExitReason const& reason) override;
     EffectBuffer* effects() override;
 
-    // -- for its incarnation
+    // -- Called by GrainBody
     void begin_load();
     bool is_loaded() const;
-    // Throws what the messages that woke the grain are answered with.
+    // Throws if loading has failed. The waiting requests then fail with the same error.
     void check_loaded();
     void restore(Grain& grain);
     void activated();
     void deactivated();
     void complete_reminder();
     DeactivationReason end_reason() const;
-    // The node that it is leaving for.
+    // Returns the name of the node that the grain is migrating to, if it is migrating.
     Option<String> destination() const;
-    // The fields tagged `Session.Replicated`, from one activation to the next; null if the grain
-    // has slept for half an hour.
+    // Keeps the fields tagged `Session.Replicated` for the next activation. `session` returns null
+    // once the grain has been inactive for half an hour.
     void keep_session(std::shared_ptr<void const> fields);
     std::shared_ptr<void const> session() const;
     void attach(Grain& grain);
     void detach() noexcept;
 
-    // -- for the program
+    // -- Called for the program
     void request_activation();
-    // Runs `work` in the cell of `who` once the grain is awake, or could not be woken up.
+    // Runs `work` in the cell of `who` once the grain is active, or has failed to activate.
     void notify_when_active(Address who, std::shared_ptr<Call> work);
-    // The same once it sleeps.
+    // Runs `work` in the cell of `who` once the grain is inactive.
     void notify_when_inactive(Address who, std::shared_ptr<Call> work);
     void request_deactivation(DeactivationReason reason);
     /// Deactivates the grain once its mailbox is empty. Returns false if the grain is not active,
@@ -160,41 +163,42 @@ public:
     void note_overdue_row();
     /// Returns true while a reminder is being delayed after a failure.
     bool delays_reminders() const;
-    // Unless it has messages, or the idle time-out is not over at this instant.
+    // Requests deactivation if the mailbox is empty and the idle timeout will have expired at
+    // `instant`, in milliseconds of the runtime's clock.
     void deactivate_if_idle(std::int64_t instant);
     void request_save();
     void save_now();
     bool is_saved() const;
-    // Back to what is stored; forgets what this turn changed.
+    // Discards all changes since the last commit.
     void reload();
     /// Resets all fields and reminders at once. The next commit removes the row, unless the state
     /// has been changed again by then.
     void erase();
     Option<Timestamp> stored_at() const;
-    // Part of the state: what this turn changed is stored or forgotten with it. Without a period
-    // the reminder rings once.
+    // Reminders are part of the state, so they are stored or discarded with the turn's other
+    // changes. If `every` is zero, the reminder fires only once.
     void remind(String const& name, Duration after, Duration every);
     void forget(String const& name);
-    // The message being handled changes no state: there is nothing to encode and compare.
+    // Declares that the current message changes no state, which saves encoding and comparing it.
     void leave_unchanged();
 
-    // -- for its route
-    // Nobody can be served: who asked learns why at once.
+    // -- Called by GrainRoute
+    // Drops all waiting messages, and fails the requests among them with `error`.
     void refuse_messages(AskError const& error);
     bool is_active() const { return incarnation_ != nullptr; }
 
     GrainType const& type() const { return type_; }
     std::string const& key() const { return key_; }
-    // As people write it: Account("ann").
+    // Returns the grain's name for messages, such as `Account("ann")`.
     std::string text() const;
-    // Null on a node that is alone.
+    // Returns null outside a cluster.
     GrainRoute* route() const { return route_.get(); }
     Cell& cell() const { return cell_; }
-    std::uint32_t former_generation = 0; // the cell's, before it was the grain's
+    std::uint32_t former_generation = 0; // the cell's generation before the grain took the cell
 
 private:
     struct Incarnation;
-    // The actors to be told of a change, and how.
+    // The actors to notify, each with the call to run in its cell.
     using Listeners = std::vector<std::pair<Address, std::shared_ptr<Call>>>;
 
     static void tell(Listeners& listeners);
@@ -232,7 +236,7 @@ private:
     Cell& cell_;
     std::unique_ptr<GrainRoute> route_;
     std::unique_ptr<Incarnation> incarnation_;
-    std::shared_ptr<CommitQueue> commits_; // while any is open, also after a crash
+    std::shared_ptr<CommitQueue> commits_; // set while a commit is in flight, even after a crash
     std::unique_ptr<ReminderAlarm> alarm_; // null unless the grain has reminders
     AskError refusal_;
     std::shared_ptr<void const> session_;
@@ -240,10 +244,10 @@ private:
     Listeners activation_listeners_;
     Listeners deactivation_listeners_;
     bool activation_requested_ = false;
-    std::atomic<bool> loading_{false}; // the store will still call back
+    std::atomic<bool> loading_{false}; // true until the store has called back
 };
 
-// Waits until the row is there.
+// Waits until the grain's row has been loaded.
 class Loading : Waiter {
 public:
     explicit Loading(GrainActivation& activation)
@@ -285,13 +289,13 @@ private:
     GrainActivation& activation_;
 };
 
-// The body of a supervised child that stands for a grain: it wakes the grain, passes messages on to
-// it, and ends as the grain does when that crashes.
+// Creates the body of a supervised child that represents a grain. The child activates the grain,
+// forwards messages to it, and ends with the same reason when the grain crashes.
 Body* make_grain_guard(Cell& cell, GrainType const& type, std::string key);
 
-// Of the running grain; panics elsewhere.
+// Returns the activation of the running grain. Panics outside a grain.
 GrainActivation& own_activation();
-// Of a cell that belongs to a grain.
+// The cell must belong to a grain.
 GrainActivation& activation_of(Cell& cell) noexcept;
 
 } // namespace detail

@@ -1,7 +1,7 @@
 #pragma once
-// GrainBody<T>: one activation of a grain. Its start is: load the row, construct the object, read
-// the state into it, on_activate; its end: on_deactivate, then the last commit. What is the same
-// for all grains is in GrainActivation.
+// `GrainBody<T>` runs one incarnation of a grain of class `T`. It loads the row, constructs the
+// object, decodes the state into it and calls `on_activate`. At the end it calls `on_deactivate`
+// and waits for the last commit. Everything that does not depend on `T` is in GrainActivation.
 
 #include <memory>
 #include <string>
@@ -19,8 +19,8 @@
 
 namespace janus {
 
-// Leads to all the code that activates and stores a grain. The module that declares the grain
-// instantiates it, so that those who only use the grain need not.
+/// Gives access to the code that activates and stores a grain. Only the module that declares the
+/// grain instantiates it, which saves compile time in its users. Used by generated code.
 template <class T> struct grain_table {
     static detail::GrainType const& type();
 };
@@ -58,7 +58,7 @@ template <class T> constexpr Persist persist_of()
     }
 }
 
-// The values behind the references that `janus_session` gives.
+// Maps the tuple of references that `janus_session` returns to a tuple of values.
 template <class... Parts> std::tuple<Parts...> values_of(std::tuple<Parts&...>);
 template <class T> using SessionFields = decltype(values_of(std::declval<T&>().janus_session()));
 
@@ -157,7 +157,7 @@ private:
         std::construct_at(&inbox_, cell);
     }
 
-    // A hook that waits, or one that does not.
+    // Runs a hook as a task, whether or not the hook is a coroutine.
     template <class F> static Task<> ended(F hook)
     {
         if constexpr (std::is_void_v<decltype(hook())>) {
@@ -258,7 +258,7 @@ Body* make_grain_body(Cell& cell, GrainActivation& activation, std::string const
     return new GrainBody<T>(cell, activation, std::move(*decoded));
 }
 
-// Equal keys have equal bytes, and others are never looked for.
+// A key is valid only in its canonical encoding, because lookups compare bytes.
 template <class T> std::string key_text_of(std::string const& bytes)
 {
     using Key = typename actor_traits<T>::key;
@@ -324,7 +324,8 @@ template <class T> constexpr std::span<std::string_view const> capabilities_of()
 template <class T>
 concept HasTransient = actor_traits<T>::has_transient;
 
-// Its `run` keeps nothing from one message to the next, and so may begin anew.
+// A grain can hibernate if its `run` keeps nothing from one message to the next, because the
+// coroutine can then be destroyed and started again.
 template <class T>
 concept Hibernates = actor_traits<T>::hibernates &&
     (persist_of<T>() == Persist::turn || persist_of<T>() == Persist::never);
@@ -347,13 +348,13 @@ inline constexpr GrainType grain_type_of{
     &key_text_of<T>,          &actor_kind<T>,   capabilities_of<T>(), can_migrate<T>(),
     HasTransient<T>,          Hibernates<T>,    HasReminderHook<T>};
 
-// Says before `main` that the program has this type of grain. If one is durable, the store is
-// opened at the start.
+// Registers a grain type before `main` runs. If any registered type is durable, the program opens
+// the store at startup.
 struct GrainTypeRegistration {
     explicit GrainTypeRegistration(GrainType const& type);
 
     GrainType const& type;
-    GrainTypeRegistration const* next; // of the program
+    GrainTypeRegistration const* next; // the linked list of all registrations
 };
 template <class T> inline GrainTypeRegistration const grain_type_registration{grain_type_of<T>};
 
@@ -362,7 +363,7 @@ template <class T> GrainType const& grain_type()
     return grain_table<T>::type();
 }
 
-// Raises a panic: the key nests deeper than the codec allows.
+// Unwraps an encoded key. Panics if encoding has failed because the key nests too deeply.
 std::string encoded_key(Option<std::string> encoded);
 
 Address find_grain(Runtime& runtime, GrainType const& type, std::string key);

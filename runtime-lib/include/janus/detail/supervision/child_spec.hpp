@@ -1,6 +1,6 @@
 #pragma once
-// ChildSpec: one child of a supervisor: its id, how to make it and how it is treated. The arguments
-// are kept, so every restart constructs the child again. A value; any thread may use it.
+// ChildSpec describes one child of a supervisor: its id, how to construct it, and when to restart
+// it. It keeps the constructor's arguments for restarts. It is a value that any thread may use.
 
 #include <memory>
 #include <tuple>
@@ -20,19 +20,19 @@ class Supervisor;
 
 namespace detail {
 
-// Makes the inside of a child's cell, in the child's own turn.
+// Constructs the body of a child. `make` runs in the child's own turn.
 class Factory {
 public:
     virtual ~Factory() = default;
     virtual Body* make(Cell& cell) const = 0;
-    // Stored name of the class.
+    // Returns the stored name of the child's class.
     virtual std::string_view name() const noexcept = 0;
-    // The protocols of the child; none for a supervisor.
+    // Returns the protocols that the child accepts. A supervisor has none.
     virtual Protocols protocols() const { return {}; }
     virtual bool supervises() const noexcept { return false; }
     // See ActorKind.
     virtual bool shares_variables() const noexcept { return false; }
-    // The grain that the child stands for: who asks for the child speaks with that.
+    // Returns the grain that the child represents, if any. Looking up the child yields that grain.
     virtual Address represented_grain(Runtime&) const { return {}; }
 };
 
@@ -97,7 +97,7 @@ template <class T, class... Given> std::shared_ptr<Factory const> make_factory(G
 
 class ChildSpec {
 public:
-    // Without a factory: a pool, which starts empty.
+    // The factory is null for a pool, which starts empty.
     ChildSpec(String id, std::shared_ptr<detail::Factory const> factory, Shutdown shutdown)
         : id_(std::move(id)), factory_(std::move(factory)), shutdown_(shutdown)
     {}
@@ -113,7 +113,7 @@ public:
     {
         return with(&ChildSpec::restart_on_pledge_, yes);
     }
-    // Children of this kind are started by `start_child`, each with its own arguments.
+    // Makes this a pool, whose members `start_child` starts, each with its own arguments.
     ChildSpec pool(bool yes = true) const { return with(&ChildSpec::pool_, yes); }
 
     String const& id() const { return id_; }
@@ -125,7 +125,7 @@ public:
     bool restarts_on_pledge() const { return restart_on_pledge_; }
     bool is_pool() const { return pool_; }
 
-    // The same treatment for another child.
+    // Returns a copy with the same policies for another child.
     ChildSpec for_member(String id, std::shared_ptr<detail::Factory const> factory) const
     {
         ChildSpec member = *this;
@@ -153,7 +153,8 @@ private:
     bool pool_ = false;
 };
 
-// A child of class T; an actor has 5 s to stop, a supervisor as long as it takes.
+/// Returns the specification of a child of class `T`. By default an actor has 5 seconds to stop,
+/// and a supervisor has unlimited time.
 template <class T, class... Arguments> ChildSpec child(String id, Arguments&&... arguments)
 {
     constexpr bool supervises = std::is_base_of_v<Supervisor, T>;
@@ -161,7 +162,7 @@ template <class T, class... Arguments> ChildSpec child(String id, Arguments&&...
                      supervises ? Shutdown::infinity() : Shutdown(seconds(5)));
 }
 
-// The children of class T that `start_child` will start under this id.
+/// Returns the specification of a pool of class `T`, whose members `start_child` starts.
 template <class T> ChildSpec pool(String id)
 {
     constexpr bool supervises = std::is_base_of_v<Supervisor, T>;

@@ -1,6 +1,6 @@
 #pragma once
-// How a supervisor treats its children: strategy, restart policy, intensity, backoff, and what its
-// status tells. Values; any thread may use them.
+// The policies of a supervisor and the status of its children. These are values that any thread may
+// use.
 
 #include <cstdint>
 
@@ -15,24 +15,25 @@
 
 namespace janus {
 
-// Which siblings are restarted with a child that failed: none, all, or those started after it.
+/// Selects which siblings are restarted with a failed child: none, all, or those started after it.
 enum class Strategy : std::uint8_t { one_for_one, one_for_all, rest_for_one };
 
-// After which ends a child is restarted: all, abnormal ones, none.
+/// Selects when a child is restarted: after every exit, after an abnormal exit, or never.
 enum class Restart : std::uint8_t { permanent, transient, temporary };
 
-// When a supervisor ends by itself because children marked significant have ended.
+/// Selects whether a supervisor stops when children that are marked as significant have ended.
 enum class AutoShutdown : std::uint8_t { never, any_significant, all_significant };
 
-// More failures of children than this, within the period, end the supervisor.
+/// Makes a supervisor give up after more than `max_restarts` failures within `period`.
 struct Intensity {
     std::int64_t max_restarts = 5;
     Duration period = seconds(30);
 };
 
-// How long to wait before a restart: nothing before the first one in a row, then `base`, doubled
-// each time up to `cap`, each varied by ± jitter. The row ends when the child has been up for
-// `reset_after`, which is max(10 s, twice the last delay) unless given.
+/// Sets the delay before a restart. The first of several consecutive restarts is immediate. The
+/// second waits for `base`, and the delay then doubles up to `cap`. Each delay varies randomly by
+/// the fraction `jitter`. The sequence starts over once the child has run for `reset_after`, which
+/// defaults to 10 seconds or twice the last delay, whichever is longer.
 class Backoff {
 public:
     static constexpr Backoff exponential(Duration base, Duration cap, double jitter = 0.2,
@@ -59,7 +60,7 @@ private:
     Duration reset_after_;
 };
 
-// How long a child may take to stop before it is killed.
+/// Limits how long a child may take to stop before it is killed.
 class Shutdown {
 public:
     constexpr Shutdown(Duration time) : time_(time) {}
@@ -74,7 +75,7 @@ private:
     Duration time_;
 };
 
-// One line of `status()`. `lifecycle` is starting, running, restarting, stopped or tombstone.
+/// Describes one child. `lifecycle` is starting, running, restarting, stopped or tombstone.
 struct ChildStatus {
     String id;
     Option<Pid> pid;
