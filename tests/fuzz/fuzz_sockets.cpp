@@ -22,7 +22,7 @@ std::vector<NetEvent> events_in(std::string_view bytes, Framing& framing, std::s
     for (std::size_t come = piece; !bytes.empty();) {
         Framing::Step const step = framing.read(bytes.substr(0, come));
         if (step.event && which(events.emplace_back(*step.event)) == NetEvent::Case::Closed) {
-            framing.goodbye(as<NetEvent::Closed>(*step.event));
+            framing.closing_bytes(as<NetEvent::Closed>(*step.event));
             break;
         }
         if (step.used == 0 && come >= bytes.size()) {

@@ -47,7 +47,7 @@ public:
         requires(!std::is_same_v<E, AskError>)
     Error(E const& error)
         : name_(case_name(error)), text_(detail::describe_error(error)),
-          value_(detail::keep_error(error)), shows_text_(detail::ShowsItself<E>)
+          value_(detail::keep_error(error)), shows_text_(detail::HasCustomText<E>)
     {}
 
     String const& name() const { return name_; }

@@ -14,7 +14,7 @@ using HttpError = NetError;
 namespace detail {
 class BodyWriter;
 class ClientExchange;
-struct HttpSequel;
+struct StreamedBody;
 } // namespace detail
 
 /// A file in a multipart form. The client chooses all of its fields, so none can be trusted.
@@ -88,7 +88,7 @@ struct HttpResponse {
     HashMap<String, String> headers;
     String body;
     List<String> set_cookies = {}; // each needs a line of its own
-    std::shared_ptr<detail::HttpSequel const> sequel =
+    std::shared_ptr<detail::StreamedBody const> streamed_body =
         {}; // in place of the body; stays on its node
 
     // In any spelling of its name; null if it was not sent.
@@ -126,7 +126,7 @@ template <> struct type_info<HttpResponse> {
 using HttpHandler = Function<Task<Result<HttpResponse, Error>>(HttpRequest)>;
 
 // A handler that shares no variable with anybody may run on all workers at once.
-enum class Handling : std::uint8_t { in_turns, in_parallel };
+enum class Handling : std::uint8_t { on_one_strand, in_parallel };
 
 struct HttpLimits {
     std::int64_t max_head = 8 * 1024;         // more bytes are answered with 431

@@ -108,9 +108,9 @@ public:
     Option<T> first() const { return get(0); }
     Option<T> last() const { return get(len() - 1); }
 
-    void reserve(std::int64_t room)
+    void reserve(std::int64_t min_capacity)
     {
-        elements_.own(static_cast<std::size_t>(room < 0 ? 0 : room));
+        elements_.own(static_cast<std::size_t>(min_capacity < 0 ? 0 : min_capacity));
     }
     void push(T element) { elements_.append(std::move(element)); }
     void append(T element) { push(std::move(element)); }
@@ -401,7 +401,7 @@ private:
             return in_order_waiting(std::move(list), std::move(order));
         } else {
             list.sort_with(
-                [&order](T const& a, T const& b) { return detail::SaysLess{}(order(a, b)); });
+                [&order](T const& a, T const& b) { return detail::MeansLess{}(order(a, b)); });
             return list;
         }
     }
@@ -411,8 +411,9 @@ private:
         List result;
         for (T const& element : list) {
             auto search = result.partition_point([&order, &element](T const& other) {
-                return detail::then(order(element, other),
-                                    [](auto answer) { return !detail::SaysLess{}(answer); });
+                return detail::then(order(element, other), [](auto comparison) {
+                    return !detail::MeansLess{}(comparison);
+                });
             });
             std::int64_t const at = co_await search;
             result.insert(at, element);

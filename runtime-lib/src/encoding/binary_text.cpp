@@ -10,8 +10,8 @@ namespace janus {
 namespace {
 
 // Of a text that should have only these, and `is_whole`.
-Option<DecodeError> fault_in(std::string_view text, std::string_view alphabet, bool is_whole,
-                             String const& name)
+Option<DecodeError> check_digits(std::string_view text, std::string_view alphabet, bool is_whole,
+                                 String const& name)
 {
     std::size_t const at = text.find_first_not_of(alphabet);
     if (at == text.npos && is_whole) {
@@ -49,10 +49,10 @@ Result<Bytes, DecodeError> base64_decode(String const& text)
     std::string digits =
         text.replace("-", "+").replace("_", "/").replace("\r", "").replace("\n", "").to_std();
     digits.resize(digits.size() - (digits.ends_with("==") ? 2 : digits.ends_with('=') ? 1 : 0));
-    if (auto const fault =
-            fault_in(digits, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/",
-                     digits.size() % 4 != 1, "base64")) {
-        return *fault;
+    if (auto const error =
+            check_digits(digits, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/",
+                         digits.size() % 4 != 1, "base64")) {
+        return *error;
     }
     std::size_t const size = digits.size() * 3 / 4;
     return Bytes(
@@ -66,8 +66,9 @@ String hex_encode(TextOrBytes data)
 
 Result<Bytes, DecodeError> hex_decode(String const& text)
 {
-    if (auto const fault = fault_in(text, "0123456789abcdefABCDEF", text.len() % 2 == 0, "hex")) {
-        return *fault;
+    if (auto const error =
+            check_digits(text, "0123456789abcdefABCDEF", text.len() % 2 == 0, "hex")) {
+        return *error;
     }
     return Bytes(boost::algorithm::unhex(text.to_std()));
 }

@@ -26,7 +26,7 @@ String uuid_of(Bytes bytes, unsigned version)
         .insert(8, 1, '-');
 }
 
-void expect_of_openssl(bool has_worked)
+void check_openssl(bool has_worked)
 {
     if (!has_worked) {
         panic("", "OpenSSL does not work; see to its configuration", {});
@@ -38,7 +38,7 @@ void expect_of_openssl(bool has_worked)
 Bytes crypto_sha256(TextOrBytes data)
 {
     Bytes digest(std::string(32, '\0'));
-    expect_of_openssl(
+    check_openssl(
         EVP_Digest(data.data(), data.size(), &digest[0], nullptr, EVP_sha256(), nullptr) == 1);
     return digest;
 }
@@ -46,10 +46,10 @@ Bytes crypto_sha256(TextOrBytes data)
 Bytes crypto_hmac_sha256(TextOrBytes key, TextOrBytes data)
 {
     Bytes digest(std::string(32, '\0'));
-    expect_of_openssl(EVP_Q_mac(nullptr, "HMAC", nullptr, "SHA256", nullptr,
-                                key.empty() ? "" : key.data(), key.size(),
-                                reinterpret_cast<unsigned char const*>(data.data()), data.size(),
-                                &digest[0], 32, nullptr) != nullptr);
+    check_openssl(EVP_Q_mac(nullptr, "HMAC", nullptr, "SHA256", nullptr,
+                            key.empty() ? "" : key.data(), key.size(),
+                            reinterpret_cast<unsigned char const*>(data.data()), data.size(),
+                            &digest[0], 32, nullptr) != nullptr);
     return digest;
 }
 
@@ -67,7 +67,7 @@ Bytes crypto_random(Index count)
             made[i] = static_cast<std::uint8_t>(cell->runtime->random().next() >> 32);
         }
     } else if (!made.is_empty()) {
-        expect_of_openssl(RAND_bytes_ex(nullptr, &made[0], made.view().size(), 0) == 1);
+        check_openssl(RAND_bytes_ex(nullptr, &made[0], made.view().size(), 0) == 1);
     }
     return made;
 }

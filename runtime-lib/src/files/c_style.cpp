@@ -135,9 +135,9 @@ std::int32_t vector_create(std::int64_t capacity)
 {
     Vectors& all = vectors();
     detail::LockGuard const guard(all.lock);
-    constexpr std::int64_t reserved_max = 1 << 20;
+    constexpr std::int64_t max_reserved = 1 << 20;
     std::vector<double>& made = all.open[++all.last];
-    made.reserve(static_cast<std::size_t>(std::clamp<std::int64_t>(capacity, 0, reserved_max)));
+    made.reserve(static_cast<std::size_t>(std::clamp<std::int64_t>(capacity, 0, max_reserved)));
     return all.last;
 }
 

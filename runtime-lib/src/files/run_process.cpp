@@ -46,7 +46,7 @@ struct Pipe {
 };
 
 // Reads what is there; false at the end.
-bool take(int fd, std::string& text)
+bool read_available(int fd, std::string& text)
 {
     std::array<char, 16'384> buffer;
     ssize_t const count = ::read(fd, buffer.data(), buffer.size());
@@ -66,7 +66,8 @@ void collect(Pipe& output, Pipe& errors, std::string& text, std::string& error_t
             return;
         }
         for (std::size_t i = 0; i < streams.size(); ++i) {
-            if (streams[i].fd >= 0 && streams[i].revents != 0 && !take(streams[i].fd, *texts[i])) {
+            if (streams[i].fd >= 0 && streams[i].revents != 0 &&
+                !read_available(streams[i].fd, *texts[i])) {
                 streams[i].fd = -1;
             }
         }

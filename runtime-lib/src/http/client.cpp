@@ -107,7 +107,7 @@ Task<T> step_of(std::shared_ptr<ClientExchange> exchange,
     if (exchange == nullptr) {
         fail_with(NetError::BadUrl{});
     }
-    AtExit const alone = use_alone(exchange->is_used);
+    AtExit const claim = claim_exclusive_use(exchange->is_used);
     exchange->deadline = deadline_in(exchange->timeout);
     Task<T> stepping = step(*exchange);
     co_return co_await stepping;

@@ -10,8 +10,8 @@ ClientExchange::ClientExchange(String method, String const& url, HashMap<String,
 {
     require(Pledge::net_connect);
     Url const place = url_parse(url).unwrap_or(Url());
-    if ((place.scheme != "http" && place.scheme != "https") || !are_safe(headers) ||
-        !are_safe({{method_, place.host}})) {
+    if ((place.scheme != "http" && place.scheme != "https") || !are_valid_headers(headers) ||
+        !are_valid_headers({{method_, place.host}})) {
         fail_with(NetError::BadUrl{});
     }
     bool const is_secure = place.scheme == "https";
@@ -49,7 +49,7 @@ Task<> ClientExchange::write(String part, bool is_last)
     if (std::exchange(is_written_, is_written_ || is_last)) {
         fail_because("the request has been sent");
     }
-    auto storing = earlier_turns_stored();
+    auto storing = wait_for_earlier_commits();
     co_await storing;
     std::string out = std::exchange(head_, {});
     if (is_last && !out.empty()) {
@@ -83,7 +83,7 @@ try {
 Task<> ClientExchange::receive()
 {
     auto receiving = connection_->receive(deadline);
-    if (bool const goes_on = co_await receiving; goes_on) {
+    if (bool const has_more = co_await receiving; has_more) {
         co_return;
     }
     if (!connection_->failure().empty()) {

@@ -105,10 +105,10 @@ template <bool is_request> void MessageReader<is_request>::check(Code const& err
 
 template <bool is_request>
 void MessageReader<is_request>::on_request_impl(bh::verb, [[maybe_unused]] Text method,
-                                                [[maybe_unused]] Text target, int its_version,
+                                                [[maybe_unused]] Text target, int http_version,
                                                 Code&)
 {
-    version = its_version;
+    version = http_version;
     if constexpr (is_request) {
         std::size_t const mark = std::min(target.find('?'), target.size());
         message.method = std::string_view(method);

@@ -10,7 +10,7 @@ bool is_one_line(std::string_view text)
                                 [](char one) { return one == '\r' || one == '\n' || one == 0; });
 }
 
-bool are_safe(HashMap<String, String> const& headers)
+bool are_valid_headers(HashMap<String, String> const& headers)
 {
     for (auto const& [name, value] : headers) {
         if (name.is_empty() || !is_one_line(value) ||
@@ -30,7 +30,7 @@ bool has_token(Option<String> const& header, std::string_view token)
     });
 }
 
-HttpResponse refusal(std::int64_t status, std::string const& why)
+HttpResponse error_response(std::int64_t status, std::string const& why)
 {
     return http_response(status, why + '\n', "text/plain; charset=utf-8");
 }
@@ -50,7 +50,7 @@ void append_chunk(std::string& out, std::string_view part)
     out.append(fmt::format("{:x}\r\n", part.size())).append(part).append("\r\n");
 }
 
-AtExit use_alone(std::atomic<bool>& is_used)
+AtExit claim_exclusive_use(std::atomic<bool>& is_used)
 {
     if (is_used.exchange(true)) {
         fail_because("it is over, or somebody else is using it");
@@ -64,10 +64,10 @@ Task<> BodyWriter::write(std::shared_ptr<BodyWriter> self, String part)
     if (connection == nullptr) {
         fail_because("the answer is over");
     }
-    AtExit const alone = use_alone(self->is_used_);
+    AtExit const claim = claim_exclusive_use(self->is_used_);
     self->has_failed = true;
     for (std::string_view rest = part.view(); !rest.empty();) {
-        std::string_view const next = rest.substr(0, 4 * Connection::part);
+        std::string_view const next = rest.substr(0, 4 * Connection::chunk_size);
         rest.remove_prefix(next.size());
         std::string chunk;
         if (self->is_chunked_) {

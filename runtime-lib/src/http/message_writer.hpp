@@ -8,7 +8,7 @@
 namespace janus::detail {
 
 // What follows the head of an answer in place of its body: a stream, or a socket.
-struct HttpSequel {
+struct StreamedBody {
     HttpProducer produce = {};
     std::optional<std::uint64_t> length = {}; // of the stream, if it is known
 
@@ -18,12 +18,12 @@ struct HttpSequel {
 };
 
 // No header could smuggle in another one.
-bool are_safe(HashMap<String, String> const& headers);
+bool are_valid_headers(HashMap<String, String> const& headers);
 bool is_one_line(std::string_view text);
 // In a list with commas, in any case.
 bool has_token(Option<String> const& header, std::string_view token);
 // A reason for the client, as plain text.
-HttpResponse refusal(std::int64_t status, std::string const& why);
+HttpResponse error_response(std::int64_t status, std::string const& why);
 
 // Without those that say where the body ends: that follows from the body.
 void append_headers(std::string& out, HashMap<String, String> const& headers);
@@ -31,7 +31,7 @@ void append_headers(std::string& out, HashMap<String, String> const& headers);
 void append_chunk(std::string& out, std::string_view part);
 
 // Keeps a second task out of something that waits. Throws NetFailure.
-[[nodiscard]] AtExit use_alone(std::atomic<bool>& is_used);
+[[nodiscard]] AtExit claim_exclusive_use(std::atomic<bool>& is_used);
 
 class BodyWriter {
 public:

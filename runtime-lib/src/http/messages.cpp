@@ -27,7 +27,7 @@ public:
         out += framed(event + "data: " + data.replace("\n", "\ndata: ").to_std() + "\n\n");
     }
     std::string ping() const override { return framed(":\n\n"); }
-    std::string goodbye(NetEvent::Closed const&) const override { return framed({}); }
+    std::string closing_bytes(NetEvent::Closed const&) const override { return framed({}); }
 
 private:
     std::string framed(std::string text) const
@@ -86,7 +86,8 @@ HttpResponse http_redirect(String const& location, std::int64_t status)
 HttpResponse http_stream(HttpProducer produce, String const& content_type, std::int64_t status)
 {
     HttpResponse made = http_response(status, {}, content_type);
-    made.sequel = std::make_shared<detail::HttpSequel>(detail::HttpSequel{std::move(produce)});
+    made.streamed_body =
+        std::make_shared<detail::StreamedBody>(detail::StreamedBody{std::move(produce)});
     return unbuffered(made);
 }
 
@@ -94,7 +95,7 @@ HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox)
 {
     HttpResponse made{
         200, {{"content-type", "text/event-stream"}, {"cache-control", "no-cache"}}, {}};
-    made.sequel = std::make_shared<detail::HttpSequel>(detail::HttpSequel{
+    made.streamed_body = std::make_shared<detail::StreamedBody>(detail::StreamedBody{
         .framing = [](bool is_chunked) { return std::make_unique<EventStream>(is_chunked); },
         .settings = {.slow = slow, .outbox = outbox, .ping = 15'000, .was_accepted = true},
         .accept = std::move(accept)});

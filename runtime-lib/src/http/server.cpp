@@ -9,26 +9,27 @@ namespace janus {
 
 namespace {
 
-Task<> finish(Nursery answering)
+Task<> finish(Nursery connection_tasks)
 {
     BlockExit exit;
-    auto closing = answering.close(exit);
+    auto closing = connection_tasks.close(exit);
     co_await closing;
 }
 
-Task<> cancel_later(Nursery answering)
+Task<> cancel_later(Nursery connection_tasks)
 {
     auto sleeping = sleep(milliseconds(detail::current_runtime().shutdown_milliseconds()));
     co_await sleeping;
-    answering.cancel();
+    connection_tasks.cancel();
 }
 
 // For who was told to give up: it has as long as an actor that is to stop.
-Task<> finish_soon(Nursery answering)
+Task<> finish_soon(Nursery connection_tasks)
 {
     Shield const shield;
-    SpawnedTask<> const alarm = spawn_task([answering] { return cancel_later(answering); });
-    auto finishing = finish(answering);
+    SpawnedTask<> const alarm =
+        spawn_task([connection_tasks] { return cancel_later(connection_tasks); });
+    auto finishing = finish(connection_tasks);
     co_await finishing;
     alarm.cancel();
 }
@@ -39,7 +40,7 @@ Task<> serve_all(std::shared_ptr<HttpServer::State> server, HttpHandler handler,
         co_return;
     }
     std::shared_ptr<detail::Serving> const serving(new detail::Serving{server, handler});
-    Nursery const answering = open_nursery();
+    Nursery const connection_tasks = open_nursery();
     std::exception_ptr interrupted;
     try {
         ++server->servings;
@@ -52,8 +53,8 @@ Task<> serve_all(std::shared_ptr<HttpServer::State> server, HttpHandler handler,
             }
             auto work = [task = detail::serve_connection(
                              serving, std::move(connection))]() mutable { return std::move(task); };
-            handling == Handling::in_parallel ? answering.spawn(std::move(work))
-                                              : answering.spawn_sharing(std::move(work));
+            handling == Handling::in_parallel ? connection_tasks.spawn(std::move(work))
+                                              : connection_tasks.spawn_sharing(std::move(work));
         }
     } catch (...) {
         interrupted = std::current_exception();
@@ -62,23 +63,23 @@ Task<> serve_all(std::shared_ptr<HttpServer::State> server, HttpHandler handler,
         detail::current_runtime().is_ending() ? server->acceptor->stop()
                                               : server->acceptor->wake_all();
     }
-    auto finishing = interrupted ? finish_soon(answering) : finish(answering);
+    auto finishing = interrupted ? finish_soon(connection_tasks) : finish(connection_tasks);
     co_await finishing;
     if (interrupted) {
         std::rethrow_exception(interrupted);
     }
 }
 
-Task<HttpServer> open_server(std::int64_t port, String address, String tls, std::int64_t most,
-                             HttpLimits limits)
+Task<HttpServer> open_server(std::int64_t port, String address, String tls,
+                             std::int64_t max_connections, HttpLimits limits)
 {
     using Headers = detail::TrustedProxies::Headers;
     detail::Runtime const& runtime = detail::current_runtime();
     detail::TrustedProxies const proxies(runtime.trusted_proxies, runtime.uses_forwarded_header
                                                                       ? Headers::forwarded
                                                                       : Headers::x_forwarded);
-    std::shared_ptr<HttpServer::State> const state(
-        new HttpServer::State{detail::Acceptor::open(port, address, tls, most), limits, proxies});
+    std::shared_ptr<HttpServer::State> const state(new HttpServer::State{
+        detail::Acceptor::open(port, address, tls, max_connections), limits, proxies});
     co_return HttpServer(state);
 }
 

@@ -15,8 +15,8 @@ namespace janus::detail {
 namespace {
 
 // Long, for few clients repeat a request that meets the end of it.
-constexpr std::int64_t longest_idle = 300'000;
-constexpr std::int64_t bodies_at_a_time = 8; // of the largest size
+constexpr std::int64_t max_idle_ms = 300'000;
+constexpr std::int64_t max_concurrent_bodies = 8; // of the largest size
 
 [[gnu::noinline]] void append_date(std::string& out, Runtime& runtime)
 {
@@ -35,12 +35,12 @@ public:
     {}
     ~ServerConnection()
     {
-        hold_body(0);
+        reserve_body_bytes(0);
         if (is_between_requests_) {
-            server_.acceptor->give_back(connection_);
-        } else if (owes_answer_) {
+            server_.acceptor->enqueue(connection_);
+        } else if (owes_response_) {
             keeps_alive_ = false;
-            write_head(refusal(503, "nobody answers at the moment"));
+            write_head(error_response(503, "nobody answers at the moment"));
         }
     }
 
@@ -51,8 +51,8 @@ public:
             is_between_requests_ = true;
             connection_->idle_since = idle_since;
             connection_->set_reader(&current_cell());
-            WaitUntil coming(idle_since + longest_idle, [this] {
-                return !connection_->unread().empty() || connection_->has_news() ||
+            WaitUntil coming(idle_since + max_idle_ms, [this] {
+                return !connection_->unread().empty() || connection_->has_input() ||
                        serving_->is_over || server_.acceptor->is_stopped();
             });
             co_await coming;
@@ -77,7 +77,7 @@ public:
             }
         }
         if (connection_ != nullptr) {
-            auto leaving = leave();
+            auto leaving = close_gracefully();
             co_await leaving;
         }
     }
@@ -94,7 +94,7 @@ private:
             method_ = request.method;
             path_ = request.path;
             client_ = request.client;
-            owes_answer_ = true;
+            owes_response_ = true;
             auto handling = serving_->handler(std::move(request));
             Result<HttpResponse, Error> result = co_await handling;
             if (result.is_error()) {
@@ -106,15 +106,15 @@ private:
                 runtime_.warn("http: no request follows " + method_.to_std() +
                               ": its client may have sent a body without a length");
             }
-            response = refusal(bad.status, bad.why);
+            response = error_response(bad.status, bad.why);
         } catch (NetFailure const&) {
-            response = refusal(408, "the request took too long");
+            response = error_response(408, "the request took too long");
         } catch (...) {
             report_handler();
             response = http_response(500, "", "text/plain; charset=utf-8");
         }
-        owes_answer_ = false;
-        hold_body(0);
+        owes_response_ = false;
+        reserve_body_bytes(0);
         if (!write_head(response)) {
             auto sending = send_body(std::move(response));
             co_await sending;
@@ -138,10 +138,10 @@ private:
 
     static void check(HttpResponse const& response)
     {
-        if (response.status > 999 || (response.status < 200 && !response.sequel)) {
+        if (response.status > 999 || (response.status < 200 && !response.streamed_body)) {
             panic("", "an answer cannot have the status " + std::to_string(response.status), {});
         }
-        if (!are_safe(response.headers) ||
+        if (!are_valid_headers(response.headers) ||
             !std::ranges::all_of(response.set_cookies, &is_one_line)) {
             panic("", "a header of the answer has a line break, or no proper name", {});
         }
@@ -152,29 +152,29 @@ private:
     {
         MessageReader<true> reader(server_.limits);
         Deadline deadline = 0;
-        for (std::size_t punctual = 0;;) {
+        for (std::size_t renew_at_size = 0;;) {
             bool const had_head = reader.is_header_done();
             connection_->consume(reader.read(connection_->unread()));
             if (!had_head && reader.is_header_done()) {
-                take_head(reader);
+                on_head(reader);
                 continue;
             }
-            if (!hold_body(std::ssize(reader.body))) {
+            if (!reserve_body_bytes(std::ssize(reader.body))) {
                 throw BadMessage{503, "too many bodies at a time"};
             }
             if (reader.is_done()) {
                 break;
             }
-            if (reader.body.size() >= punctual) {
-                punctual = reader.body.size() + Connection::part;
+            if (reader.body.size() >= renew_at_size) {
+                renew_at_size = reader.body.size() + Connection::chunk_size;
                 deadline = deadline_in(server_.limits.timeout);
             }
             if (reader.is_header_done()) {
                 connection_->idle_since =
-                    runtime_.coarse_milliseconds() + Connection::stalled_after;
+                    runtime_.coarse_milliseconds() + Connection::stall_timeout_ms;
             }
             auto receiving = connection_->receive(deadline);
-            if (bool const goes_on = co_await receiving; !goes_on) {
+            if (bool const has_more = co_await receiving; !has_more) {
                 reader.read_end();
             }
         }
@@ -186,20 +186,20 @@ private:
         co_return std::move(reader.message);
     }
 
-    void take_head(MessageReader<true>& reader)
+    void on_head(MessageReader<true>& reader)
     {
-        is_old_ = reader.version < 11;
+        is_http_1_0_ = reader.version < 11;
         is_head_ = reader.message.method == "HEAD";
         has_no_length_ = !reader.chunked() && !reader.content_length();
         auto& headers = reader.message.headers;
-        if (is_old_) { // HTTP/1.0 cannot switch protocols (RFC 9110, section 7.8)
+        if (is_http_1_0_) { // HTTP/1.0 cannot switch protocols (RFC 9110, section 7.8)
             headers.remove("upgrade");
         }
         if (auto const coding = headers.get("transfer-encoding");
-            coding && (is_old_ || !coding->eq_ignore_ascii_case("chunked"))) {
+            coding && (is_http_1_0_ || !coding->eq_ignore_ascii_case("chunked"))) {
             throw BadMessage{400, "the only transfer coding is chunked"};
         }
-        if (auto const expected = is_old_ ? none : headers.get("expect")) {
+        if (auto const expected = is_http_1_0_ ? none : headers.get("expect")) {
             if (!expected->eq_ignore_ascii_case("100-continue")) {
                 throw BadMessage{417, "only 100-continue can be expected"};
             }
@@ -210,30 +210,30 @@ private:
     }
 
     // False if that is more than all may hold together. A small one always has room.
-    bool hold_body(std::int64_t size)
+    bool reserve_body_bytes(std::int64_t size)
     {
-        std::int64_t const more = size - std::exchange(held_, size);
+        std::int64_t const more = size - std::exchange(reserved_body_bytes_, size);
         return more == 0 ||
-               (server_.bodies += more) / bodies_at_a_time <= server_.limits.max_body ||
-               std::cmp_less_equal(size, Connection::part);
+               (server_.bodies += more) / max_concurrent_bodies <= server_.limits.max_body ||
+               std::cmp_less_equal(size, Connection::chunk_size);
     }
 
     // With the body, if that is small. True if nothing is left to send.
     bool write_head(HttpResponse const& response)
     {
-        HttpSequel const* const sequel = response.sequel.get();
+        StreamedBody const* const streamed_body = response.streamed_body.get();
         bool const upgrades = response.status == 101;
         bool const has_body = !upgrades && response.status != 204 && response.status != 304;
         std::optional<std::uint64_t> const length =
-            sequel ? sequel->length : response.body.view().size();
-        is_chunked_ = has_body && !length && !is_old_;
+            streamed_body ? streamed_body->length : response.body.view().size();
+        is_chunked_ = has_body && !length && !is_http_1_0_;
         keeps_alive_ = keeps_alive_ && !server_.acceptor->is_stopped() &&
-                       (length || (is_chunked_ && !sequel->framing)) &&
+                       (length || (is_chunked_ && !streamed_body->framing)) &&
                        !has_token(response.headers.get("connection"), "close");
         std::string out;
         out.reserve(256);
-        out.append(is_old_ ? "HTTP/1.0 " : "HTTP/1.1 ").append(std::to_string(response.status)) +=
-            ' ';
+        out.append(is_http_1_0_ ? "HTTP/1.0 " : "HTTP/1.1 ")
+            .append(std::to_string(response.status)) += ' ';
         out.append(obsolete_reason(
                        boost::beast::http::int_to_status(static_cast<unsigned>(response.status))))
             .append("\r\n");
@@ -243,16 +243,16 @@ private:
         append_fields(out, response);
         out += upgrades        ? ""
                : !keeps_alive_ ? "Connection: close\r\n"
-               : is_old_       ? "Connection: keep-alive\r\n"
+               : is_http_1_0_  ? "Connection: keep-alive\r\n"
                                : "Keep-Alive: timeout=120\r\n";
         if (has_body && length) {
             out.append("Content-Length: ").append(std::to_string(*length)).append("\r\n");
         }
         out += is_chunked_ ? "Transfer-Encoding: chunked\r\n\r\n" : "\r\n";
-        bool const is_small = sequel == nullptr && *length <= Connection::part;
-        bool const goes_on = upgrades || (has_body && !is_head_);
-        connection_->stream().write(goes_on && is_small ? out.append(response.body.view()) : out);
-        return !goes_on || is_small;
+        bool const is_small = streamed_body == nullptr && *length <= Connection::chunk_size;
+        bool const has_more = upgrades || (has_body && !is_head_);
+        connection_->stream().write(has_more && is_small ? out.append(response.body.view()) : out);
+        return !has_more || is_small;
     }
 
     static void append_fields(std::string& out, HttpResponse const& response)
@@ -273,17 +273,19 @@ private:
         auto const writer =
             std::make_shared<BodyWriter>(connection_, is_chunked_, server_.limits.timeout);
         try {
-            if (response.sequel == nullptr) {
+            if (response.streamed_body == nullptr) {
                 auto writing = BodyWriter::write(writer, response.body);
                 co_await writing;
-            } else if (HttpSequel const& sequel = *response.sequel; sequel.framing) {
-                SocketSettings settings = sequel.settings;
+            } else if (StreamedBody const& streamed_body = *response.streamed_body;
+                       streamed_body.framing) {
+                SocketSettings settings = streamed_body.settings;
                 settings.address = client_;
-                auto opening = open_socket(std::move(connection_), sequel.framing(is_chunked_),
-                                           settings, sequel.accept);
+                auto opening =
+                    open_socket(std::move(connection_), streamed_body.framing(is_chunked_),
+                                settings, streamed_body.accept);
                 co_await opening;
             } else {
-                auto producing = sequel.produce(HttpBody(writer));
+                auto producing = streamed_body.produce(HttpBody(writer));
                 if (Result<void, Error> const done = co_await producing; done.is_error()) {
                     throw EscapedError(done.error(), done.where());
                 }
@@ -295,7 +297,7 @@ private:
         }
         if (connection_ != nullptr && !writer->end()) {
             keeps_alive_ = false;
-            if (is_old_) { // where an orderly end says that the body is whole
+            if (is_http_1_0_) { // where an orderly end says that the body is whole
                 connection_->stream().abort();
             }
         }
@@ -303,15 +305,15 @@ private:
 
     // To close with something unread would take the answer away from the client, so it closes
     // first, unless it takes too long.
-    Task<> leave()
+    Task<> close_gracefully()
     {
         connection_->stream().finish();
         connection_->idle_since = runtime_.coarse_milliseconds();
         Deadline const latest = deadline_in(10'000);
-        for (bool goes_on = true; goes_on;) {
+        for (bool has_more = true; has_more;) {
             connection_->consume(connection_->unread().size());
             auto receiving = connection_->receive(std::min(latest, deadline_in(1'000)));
-            goes_on = co_await receiving;
+            has_more = co_await receiving;
         }
     }
 
@@ -320,14 +322,14 @@ private:
     HttpServer::State& server_ = *serving_->server;
     Runtime& runtime_ = *current_cell().runtime;
     bool is_between_requests_ = true;
-    bool owes_answer_ = false;
+    bool owes_response_ = false;
 
     // Of the last request.
     String method_;
     String path_;
     String client_;
-    std::int64_t held_ = 0;
-    bool is_old_ = false; // HTTP/1.0
+    std::int64_t reserved_body_bytes_ = 0;
+    bool is_http_1_0_ = false; // HTTP/1.0
     bool is_head_ = false;
     bool has_no_length_ = false;
     bool keeps_alive_ = false;

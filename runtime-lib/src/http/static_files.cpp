@@ -91,12 +91,12 @@ Task<Result<void, Error>> send_file(FileRange range, HttpBody body)
 }
 
 // Blocks.
-HttpResponse answer_with_file(FileSystem& files, std::string const& path,
-                              HttpRequest const& request)
+HttpResponse respond_with_file(FileSystem& files, std::string const& path,
+                               HttpRequest const& request)
 {
     FileRange range{path, files.version(path), 0, files.size(path).unwrap_or(0)};
     if (range.version == 0) {
-        return refusal(404, "not found");
+        return error_response(404, "not found");
     }
     std::int64_t const size = range.end;
     String const etag = fmt::format("\"{:x}-{:x}\"", range.version, size);
@@ -109,7 +109,7 @@ HttpResponse answer_with_file(FileSystem& files, std::string const& path,
     if (request.header("if-range").unwrap_or(etag) == etag &&
         range.narrow(request.header("range").unwrap_or(""))) {
         if (range.first >= range.end) {
-            return refusal(416, "no such range")
+            return error_response(416, "no such range")
                 .with_header("content-range", fmt::format("bytes */{}", size));
         }
         made.status = 206;
@@ -118,42 +118,42 @@ HttpResponse answer_with_file(FileSystem& files, std::string const& path,
     }
     Option<String> const first = range.next_part(files);
     if (!first) {
-        return refusal(503, "the file cannot be read");
+        return error_response(503, "the file cannot be read");
     }
     if (first->len() == range.end - range.first) {
         made.body = *first;
     } else {
-        made.sequel = std::make_shared<HttpSequel>(HttpSequel{
+        made.streamed_body = std::make_shared<StreamedBody>(StreamedBody{
             [range](HttpBody body) { return send_file(range, body); }, range.end - range.first});
     }
     return made.with_header("content-type", type_of_file(path));
 }
 
 // Blocks.
-HttpResponse answer_from_folder(FileSystem& files, std::string path, HttpRequest const& request,
-                                String const& prefix)
+HttpResponse respond_from_folder(FileSystem& files, std::string path, HttpRequest const& request,
+                                 String const& prefix)
 {
     String clean = "/";
     String const base = prefix.ends_with("/") ? prefix : prefix + "/";
     for (String const& segment : request.segments()) {
         if ((segment.starts_with(".") && segment != ".well-known") || segment.contains("/") ||
             !is_one_line(segment)) {
-            return refusal(404, "not found");
+            return error_response(404, "not found");
         }
         path += clean.starts_with(base) ? '/' + segment.to_std() : "";
         clean += url_encode(segment) + "/";
     }
     if (!clean.starts_with(base) || files.kind(path) == FileKind::none) {
-        return refusal(404, "not found");
+        return error_response(404, "not found");
     }
     if (request.method != "GET" && request.method != "HEAD") {
-        return refusal(405, "files can only be read").with_header("allow", "GET, HEAD");
+        return error_response(405, "files can only be read").with_header("allow", "GET, HEAD");
     }
     bool const is_folder = files.kind(path) == FileKind::directory;
     if (is_folder && !request.path.ends_with("/")) { // for the relative links of its page
         return http_redirect(request.query.is_empty() ? clean : clean + "?" + request.query, 301);
     }
-    return answer_with_file(files, is_folder ? path + "/index.html" : path, request);
+    return respond_with_file(files, is_folder ? path + "/index.html" : path, request);
 }
 
 } // namespace
@@ -164,8 +164,8 @@ Task<HttpResponse> http_files(String folder, HttpRequest request, String prefix)
 {
     detail::require(Pledge::fs_read);
     return spawn_blocking([=, &files = detail::file_system()] {
-        return detail::answer_from_folder(files, folder.is_empty() ? "." : folder.to_std(), request,
-                                          prefix);
+        return detail::respond_from_folder(files, folder.is_empty() ? "." : folder.to_std(),
+                                           request, prefix);
     });
 }
 

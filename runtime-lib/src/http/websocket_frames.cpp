@@ -26,9 +26,9 @@ bool may_be_sent(std::int64_t code)
 
 class WebSocketFrames final : public Framing {
 public:
-    explicit WebSocketFrames(WebSocketTerms terms)
-        : terms_(terms),
-          most_(static_cast<std::size_t>(std::clamp<std::int64_t>(terms.max_message, 0, INT32_MAX)))
+    explicit WebSocketFrames(WebSocketParameters parameters)
+        : parameters_(parameters), max_size_(static_cast<std::size_t>(std::clamp<std::int64_t>(
+                                       parameters.max_message, 0, INT32_MAX)))
     {}
 
     Step read(std::string_view bytes) override
@@ -38,15 +38,15 @@ public:
         }
         auto const first = static_cast<std::uint8_t>(bytes[0]),
                    second = static_cast<std::uint8_t>(bytes[1]);
-        if (char const* const why = fault_of(first, second)) {
+        if (char const* const why = frame_error(first, second)) {
             return ended(protocol_error, why);
         }
         std::uint64_t size = second & 127U;
         std::size_t const width = size == 127 ? 8 : size == 126 ? 2 : 0;
-        std::size_t const head = 2 + width + (terms_.is_client ? 0 : 4);
+        std::size_t const head = 2 + width + (parameters_.is_client ? 0 : 4);
         size = width == 0 ? size : number_in(bytes.substr(2, width));
-        if (!(first & control_bit) && size > most_ - message_.size()) {
-            return too_large(most_);
+        if (!(first & control_bit) && size > max_size_ - message_.size()) {
+            return too_large(max_size_);
         }
         if (bytes.size() < head + size) {
             return {};
@@ -54,8 +54,8 @@ public:
         std::string control;
         append_masked(first & control_bit ? control : message_, bytes.substr(head, size),
                       bytes.substr(2 + width, head - 2 - width));
-        Step step =
-            first & control_bit ? take_control(first & opcode_bits, control) : take_data(first);
+        Step step = first & control_bit ? on_control_frame(first & opcode_bits, control)
+                                        : on_data_frame(first);
         step.used = head + size;
         return step;
     }
@@ -74,14 +74,14 @@ public:
             return write(out, {as_utf8(message.data)});
         }
         unsigned const opcode = message.is_text ? text_frame : binary_frame;
-        terms_.compresses&& message.data.size() >= 128
+        parameters_.compresses&& message.data.size() >= 128
             ? append_frame(out, opcode | compressed_bit, deflate_message(message.data))
             : append_frame(out, opcode, message.data);
     }
 
     std::string ping() const override { return control_frame(ping_frame, {}); }
 
-    std::string goodbye(NetEvent::Closed const& closed) const override
+    std::string closing_bytes(NetEvent::Closed const& closed) const override
     {
         std::string payload;
         if (may_be_sent(closed.code)) {
@@ -101,41 +101,41 @@ private:
     static constexpr unsigned control_bit = 8, opcode_bits = 15, reserved_bits = 0x30,
                               compressed_bit = 0x40, final_bit = 0x80;
 
-    char const* fault_of(unsigned first, unsigned second) const
+    char const* frame_error(unsigned first, unsigned second) const
     {
         bool const is_control = first & control_bit, continues = (first & opcode_bits) == 0;
         if ((first & reserved_bits) || (first & 7) > 2 ||
-            ((first & compressed_bit) && (!terms_.compresses || is_control || continues))) {
+            ((first & compressed_bit) && (!parameters_.compresses || is_control || continues))) {
             return "a frame of an unknown kind";
         }
-        if ((second >= 128) == terms_.is_client) {
-            return terms_.is_client ? "a frame with a mask" : "a frame without a mask";
+        if ((second >= 128) == parameters_.is_client) {
+            return parameters_.is_client ? "a frame with a mask" : "a frame without a mask";
         }
         if (is_control) {
             return (first & final_bit) && (second & 127) <= 125 ? nullptr
                                                                 : "a control frame is too long";
         }
-        return continues == (begun_ != 0) ? nullptr : "fragments are out of order";
+        return continues == (first_frame_byte_ != 0) ? nullptr : "fragments are out of order";
     }
 
-    Step take_data(unsigned first)
+    Step on_data_frame(unsigned first)
     {
-        begun_ = begun_ != 0 ? begun_ : first;
+        first_frame_byte_ = first_frame_byte_ != 0 ? first_frame_byte_ : first;
         if (!(first & final_bit)) {
             return {};
         }
-        unsigned const kind = std::exchange(begun_, 0);
+        unsigned const kind = std::exchange(first_frame_byte_, 0);
         std::optional<std::string> whole = std::exchange(message_, {});
         if (kind & compressed_bit) {
-            whole = inflate_message(*whole, most_);
+            whole = inflate_message(*whole, max_size_);
         }
-        return !whole                  ? ended(invalid_data, "a message cannot be decompressed")
-               : whole->size() > most_ ? too_large(most_)
-               : kind & text_frame     ? text(0, *whole)
-                                       : binary(0, *whole);
+        return !whole                      ? ended(invalid_data, "a message cannot be decompressed")
+               : whole->size() > max_size_ ? too_large(max_size_)
+               : kind & text_frame         ? text(0, *whole)
+                                           : binary(0, *whole);
     }
 
-    Step take_control(unsigned opcode, std::string_view payload) const
+    Step on_control_frame(unsigned opcode, std::string_view payload) const
     {
         if (opcode != close_frame) {
             return {.reply = opcode == ping_frame ? control_frame(ping_frame + 1, payload) : ""};
@@ -164,9 +164,9 @@ private:
         out += static_cast<char>((width == 0   ? payload.size()
                                   : width == 2 ? 126
                                                : 127) |
-                                 (terms_.is_client ? 128 : 0));
+                                 (parameters_.is_client ? 128 : 0));
         append_number(out, payload.size(), width);
-        if (!terms_.is_client) {
+        if (!parameters_.is_client) {
             out += payload;
             return;
         }
@@ -175,17 +175,17 @@ private:
         append_masked(out += mask, payload, mask);
     }
 
-    WebSocketTerms const terms_;
-    std::size_t const most_;
-    unsigned begun_ = 0; // the first byte of the message under way
+    WebSocketParameters const parameters_;
+    std::size_t const max_size_;
+    unsigned first_frame_byte_ = 0; // the first byte of the message under way
     std::string message_;
 };
 
 } // namespace
 
-std::unique_ptr<Framing> websocket_framing(WebSocketTerms terms)
+std::unique_ptr<Framing> websocket_framing(WebSocketParameters parameters)
 {
-    return std::make_unique<WebSocketFrames>(terms);
+    return std::make_unique<WebSocketFrames>(parameters);
 }
 
 } // namespace janus::detail

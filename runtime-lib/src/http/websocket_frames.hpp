@@ -5,12 +5,12 @@
 
 namespace janus::detail {
 
-struct WebSocketTerms {
+struct WebSocketParameters {
     bool is_client = false;
     bool compresses = false;
     std::int64_t max_message = default_max_message;
 };
 
-std::unique_ptr<Framing> websocket_framing(WebSocketTerms terms);
+std::unique_ptr<Framing> websocket_framing(WebSocketParameters parameters);
 
 } // namespace janus::detail

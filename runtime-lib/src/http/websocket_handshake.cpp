@@ -18,7 +18,7 @@ namespace detail {
 
 namespace {
 
-String proof_for(String const& key)
+String websocket_accept_key(String const& key)
 {
     std::string const text = key.to_std() + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     std::string digest(SHA_DIGEST_LENGTH, '\0');
@@ -60,25 +60,25 @@ bool is_trusted(HttpRequest const& request, List<String> const& origins)
            is_same_origin(request, *origin);
 }
 
-Option<HttpResponse> objection_to(HttpRequest const& request, List<String> const& origins)
+Option<HttpResponse> handshake_rejection(HttpRequest const& request, List<String> const& origins)
 {
     if (!has_token(request.header("upgrade"), "websocket") ||
         !has_token(request.header("sec-websocket-version"), "13")) {
-        return refusal(426, "this is a WebSocket, of version 13")
+        return error_response(426, "this is a WebSocket, of version 13")
             .with_header("upgrade", "websocket")
             .with_header("sec-websocket-version", "13");
     }
     auto const key = base64_decode(request.header("sec-websocket-key").unwrap_or(""));
     if (request.method != "GET" || !has_token(request.header("connection"), "upgrade") ||
         key.is_error() || key->len() != 16) {
-        return refusal(400, "not the handshake of a WebSocket");
+        return error_response(400, "not the handshake of a WebSocket");
     }
     if (!is_trusted(request, origins)) {
         current_cell().runtime->warn(
             fmt::format("http: a page of {} is refused a WebSocket; allow it with `origins`, or "
                         "name the proxy in front of this server with --trusted-proxies",
                         request.header("origin")->view()));
-        return refusal(403, "not for pages of other sites");
+        return error_response(403, "not for pages of other sites");
     }
     return none;
 }
@@ -88,7 +88,7 @@ struct WebSocketCall {
     HashMap<String, String> headers;
     List<String> protocols;
     String tls;
-    WebSocketTerms terms;
+    WebSocketParameters parameters;
     SocketSettings settings;
     String key = {};
 
@@ -102,7 +102,7 @@ struct WebSocketCall {
         if (!protocols.is_empty()) {
             headers.set("sec-websocket-protocol", join(protocols, ", "));
         }
-        if (terms.compresses) {
+        if (parameters.compresses) {
             headers.set("sec-websocket-extensions", deflate_offer);
         }
     }
@@ -123,13 +123,13 @@ struct WebSocketCall {
         expect(response.header("upgrade").unwrap_or("").eq_ignore_ascii_case("websocket"),
                "Upgrade");
         expect(has_token(response.header("connection"), "upgrade"), "Connection");
-        expect(response.header("sec-websocket-accept").unwrap_or("") == proof_for(key),
+        expect(response.header("sec-websocket-accept").unwrap_or("") == websocket_accept_key(key),
                "Sec-WebSocket-Accept");
-        expect(!extensions || (terms.compresses && is_valid_deflate_response(*extensions)),
+        expect(!extensions || (parameters.compresses && is_valid_deflate_response(*extensions)),
                "Sec-WebSocket-Extensions");
         expect(settings.protocol.is_empty() || protocols.contains(settings.protocol),
                "Sec-WebSocket-Protocol");
-        terms.compresses = extensions.is_some();
+        parameters.compresses = extensions.is_some();
     }
 };
 
@@ -145,7 +145,7 @@ Task<NetSocket> dial_websocket(WebSocketCall call, NetAccept accept, std::int64_
     auto reading = exchange.read_head();
     HttpResponse const response = co_await reading;
     call.agree(response);
-    auto opening = open_socket(exchange.take_connection(), websocket_framing(call.terms),
+    auto opening = open_socket(exchange.take_connection(), websocket_framing(call.parameters),
                                call.settings, accept);
     NetSocket const socket = co_await opening;
     co_return socket;
@@ -160,12 +160,12 @@ HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
                             bool compress, NetSlow slow, std::int64_t outbox,
                             std::int64_t max_message, std::int64_t idle)
 {
-    if (Option<HttpResponse> const refused = detail::objection_to(request, origins)) {
+    if (Option<HttpResponse> const refused = detail::handshake_rejection(request, origins)) {
         return *refused;
     }
     HttpResponse made{101, {{"connection", "Upgrade"}, {"upgrade", "websocket"}}, {}};
     made.headers.set("sec-websocket-accept",
-                     detail::proof_for(*request.header("sec-websocket-key")));
+                     detail::websocket_accept_key(*request.header("sec-websocket-key")));
     detail::SocketSettings settings{
         .slow = slow, .outbox = outbox, .idle = idle, .ping = idle / 2, .was_accepted = true};
     String const wanted = request.header("sec-websocket-protocol").unwrap_or("");
@@ -177,14 +177,14 @@ HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
     }
     String const offers = compress ? request.header("sec-websocket-extensions").unwrap_or("") : "";
     std::optional<std::string> const extension = detail::accept_deflate_offer(offers);
-    detail::WebSocketTerms const terms{false, extension.has_value(), max_message};
-    if (terms.compresses) {
+    detail::WebSocketParameters const parameters{false, extension.has_value(), max_message};
+    if (parameters.compresses) {
         made.headers.set("sec-websocket-extensions", *extension);
     }
-    made.sequel = std::make_shared<detail::HttpSequel>(
-        detail::HttpSequel{.framing = [terms](bool) { return websocket_framing(terms); },
-                           .settings = settings,
-                           .accept = std::move(accept)});
+    made.streamed_body = std::make_shared<detail::StreamedBody>(detail::StreamedBody{
+        .framing = [parameters](bool) { return websocket_framing(parameters); },
+        .settings = settings,
+        .accept = std::move(accept)});
     return made;
 }
 

@@ -16,7 +16,7 @@ namespace {
 using JsonText = boost::json::string_view;
 using JsonFailure = boost::system::error_code;
 
-constexpr std::size_t json_depth_max = 512;
+constexpr std::size_t max_json_depth = 512;
 
 // The double nearest to a number of any length. `about` says on which side a number lies that no
 // double comes near to: it becomes zero or infinite, as everywhere.
@@ -121,7 +121,7 @@ boost::json::value read_json(std::string_view text, std::size_t& read,
                              boost::system::error_code& error)
 {
     boost::json::parse_options options;
-    options.max_depth = json_depth_max;
+    options.max_depth = max_json_depth;
     boost::json::basic_parser<JsonBuilder> parser(options);
     read = parser.write_some(false, text.data(), text.size(), error);
     if (!error && read < text.size()) {

@@ -7,7 +7,7 @@
 namespace janus::detail {
 
 std::shared_ptr<Acceptor> Acceptor::open(std::int64_t port, String const& address,
-                                         String const& tls, std::int64_t most)
+                                         String const& tls, std::int64_t max_connections)
 {
     require(Pledge::net_listen);
     if (port < 0 || port > 65'535) {
@@ -15,7 +15,7 @@ std::shared_ptr<Acceptor> Acceptor::open(std::int64_t port, String const& addres
     }
     Network& network = Network::of_this_node();
     auto const made = std::make_shared<Acceptor>(network);
-    made->most_ = static_cast<std::size_t>(std::max<std::int64_t>(most, 1));
+    made->max_connections_ = static_cast<std::size_t>(std::max<std::int64_t>(max_connections, 1));
     if (!tls.is_empty() && network.is_real()) {
         made->certificates_ = server_certificates(tls.to_std(), network.warning());
     }
@@ -41,40 +41,40 @@ void Acceptor::accepted(std::unique_ptr<Stream> stream)
         for (auto const& known : network_.acceptors()) {
             if (auto const other = known.lock(); other && other.get() != this) {
                 LockGuard const guard(other->lock_);
-                other->close_idle();
+                other->evict_idle();
             }
         }
     }
     std::shared_ptr<Connection> made;
     {
         LockGuard const guard(lock_);
-        if (all_.size() >= std::min(next_sweep_, most_)) {
-            std::erase_if(all_, [](auto const& one) { return one.expired(); });
-            next_sweep_ = 2 * all_.size();
+        if (connections_.size() >= std::min(next_sweep_, max_connections_)) {
+            std::erase_if(connections_, [](auto const& one) { return one.expired(); });
+            next_sweep_ = 2 * connections_.size();
         }
-        bool const is_full = stream == nullptr || all_.size() >= most_;
+        bool const is_full = stream == nullptr || connections_.size() >= max_connections_;
         if (is_full && !std::exchange(has_warned_, true)) {
             network_.warning()(std::string("no more connections for now; ") +
                                (stream ? "`max_connections`" : "`ulimit -n`") +
                                " raises the limit");
         }
-        if ((is_full && !close_idle()) || stream == nullptr || network_.runtime.is_stopping()) {
+        if ((is_full && !evict_idle()) || stream == nullptr || network_.runtime.is_stopping()) {
             return;
         }
         made = Connection::open(
             net_, certificates_ ? secure(std::move(stream), certificates_->new_session(false))
                                 : std::move(stream));
-        all_.push_back(made);
+        connections_.push_back(made);
     }
-    give_back(std::move(made));
+    enqueue(std::move(made));
 }
 
-bool Acceptor::close_idle()
+bool Acceptor::evict_idle()
 {
     constexpr std::int64_t grace = 50; // for a first request that is on its way
     std::int64_t const before = network_.runtime.coarse_milliseconds() - grace;
     std::multimap<std::int64_t, std::shared_ptr<Connection>> idle;
-    for (auto const& known : all_) {
+    for (auto const& known : connections_) {
         if (auto const one = known.lock(); one && one->idle_since < before) {
             idle.emplace(one->idle_since, one);
         }
@@ -89,15 +89,15 @@ bool Acceptor::close_idle()
     return !idle.empty();
 }
 
-void Acceptor::give_back(std::shared_ptr<Connection> connection)
+void Acceptor::enqueue(std::shared_ptr<Connection> connection)
 {
     connection->set_reader(nullptr);
     LockGuard const guard(lock_);
     if (!is_stopped_) {
         waiting_.push_back(std::move(connection));
     }
-    if (!takers_.empty()) {
-        wake(*takers_.front());
+    if (!waiters_.empty()) {
+        wake(*waiters_.front());
     }
 }
 
@@ -105,17 +105,17 @@ Task<std::shared_ptr<Connection>> Acceptor::next()
 {
     Cell* const own = &current_cell();
     lock_.lock();
-    takers_.push_back(own);
+    waiters_.push_back(own);
     lock_.unlock();
     AtExit const leave(nullptr, [this, own](void*) {
         LockGuard const guard(lock_);
-        if (std::erase(takers_, own); !takers_.empty()) {
-            wake(*takers_.front());
+        if (std::erase(waiters_, own); !waiters_.empty()) {
+            wake(*waiters_.front());
         }
     });
     WaitUntil coming(no_deadline, [this, own] {
         LockGuard const guard(lock_);
-        return takers_.front() == own && (is_stopped_ || !waiting_.empty());
+        return waiters_.front() == own && (is_stopped_ || !waiting_.empty());
     });
     co_await coming;
     std::shared_ptr<Connection> first;
@@ -132,7 +132,7 @@ void Acceptor::stop()
         LockGuard const guard(lock_);
         is_stopped_ = true;
         net_->stop_listening(std::exchange(bound_, {}));
-        takers_.empty() ? waiting_.clear() : wake(*takers_.front());
+        waiters_.empty() ? waiting_.clear() : wake(*waiters_.front());
     }
     wake_all();
 }
@@ -140,7 +140,7 @@ void Acceptor::stop()
 void Acceptor::wake_all()
 {
     LockGuard const guard(lock_);
-    for (auto const& known : all_) {
+    for (auto const& known : connections_) {
         if (auto const one = known.lock()) {
             one->wake_reader();
         }

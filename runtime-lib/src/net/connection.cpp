@@ -16,7 +16,7 @@ std::shared_ptr<Connection> Connection::open(std::shared_ptr<Net> net,
     });
     made->stream_->read([known = std::weak_ptr(made)](std::string_view piece) {
         if (auto const still = known.lock()) {
-            still->take(piece);
+            still->on_received(piece);
             still->wake_reader();
         }
     });
@@ -30,29 +30,29 @@ void Connection::wake_reader() const
     }
 }
 
-void Connection::take(std::string_view piece)
+void Connection::on_received(std::string_view piece)
 {
     LockGuard const guard(lock_);
     if (piece.empty()) {
         failure_ = stream_->failure();
         has_ended_ = true;
-    } else if ((arrived_ += piece).size() >= part) {
+    } else if ((arrived_ += piece).size() >= chunk_size) {
         stream_->pause_reading(true);
     }
-    has_news_ = true;
+    has_input_ = true;
 }
 
 bool Connection::fetch()
 {
     LockGuard const guard(lock_);
-    has_news_ = has_ended_.load();
+    has_input_ = has_ended_.load();
     if (arrived_.empty()) {
         return !has_ended_;
     }
-    if (arrived_.size() >= part) {
+    if (arrived_.size() >= chunk_size) {
         stream_->pause_reading(false);
     }
-    if (unread_.erase(0, std::exchange(consumed_, 0)).empty()) {
+    if (unread_.erase(0, std::exchange(consumed_bytes_, 0)).empty()) {
         unread_.swap(arrived_);
     } else {
         unread_ += std::exchange(arrived_, {});
@@ -62,9 +62,9 @@ bool Connection::fetch()
 
 void Connection::consume(std::size_t bytes)
 {
-    consumed_ += bytes;
-    if (consumed_ == unread_.size()) {
-        consumed_ = 0;
+    consumed_bytes_ += bytes;
+    if (consumed_bytes_ == unread_.size()) {
+        consumed_bytes_ = 0;
         unread_.capacity() > 1'024 ? std::string().swap(unread_) : unread_.clear();
     }
 }
@@ -72,7 +72,7 @@ void Connection::consume(std::size_t bytes)
 Task<bool> Connection::receive(Deadline deadline)
 {
     set_reader(&current_cell());
-    WaitUntil coming(deadline, [this] { return has_news(); });
+    WaitUntil coming(deadline, [this] { return has_input(); });
     bool const has_come = co_await coming;
     if (!has_come || current_cell().runtime->coarse_milliseconds() > deadline) {
         fail_with(NetError::Timeout{});
@@ -80,17 +80,17 @@ Task<bool> Connection::receive(Deadline deadline)
     co_return fetch();
 }
 
-Task<> Connection::sent(std::int64_t patience)
+Task<> Connection::sent(std::int64_t timeout_ms)
 {
     set_reader(&current_cell());
     // A write may find out what no read does: behind the end, or while reading is paused.
     auto const has_failed = [this] { return !stream_->failure().empty(); };
     for (bool is_sent = false; !is_sent;) {
         std::size_t const before = stream_->unsent();
-        WaitUntil leaving(deadline_in(patience),
+        WaitUntil leaving(deadline_in(timeout_ms),
                           [&] { return stream_->unsent() == 0 || has_failed(); });
         is_sent = co_await leaving;
-        if (!is_sent && stream_->unsent() + part > before) {
+        if (!is_sent && stream_->unsent() + chunk_size > before) {
             stream_->abort();
             fail_with(NetError::Timeout{});
         }

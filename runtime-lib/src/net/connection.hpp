@@ -10,8 +10,8 @@ namespace janus::detail {
 
 class Connection {
 public:
-    static constexpr std::size_t part = std::size_t{64} << 10;
-    static constexpr std::int64_t stalled_after = 2'000; // milliseconds
+    static constexpr std::size_t chunk_size = std::size_t{64} << 10;
+    static constexpr std::int64_t stall_timeout_ms = 2'000; // milliseconds
 
     static std::shared_ptr<Connection> open(std::shared_ptr<Net> net,
                                             std::unique_ptr<Stream> stream);
@@ -24,10 +24,10 @@ public:
 
     // -- of its reader
     // `fetch` would find bytes, or the end.
-    bool has_news() const { return has_news_; }
+    bool has_input() const { return has_input_; }
     // Adds to `unread`. False at the end.
     bool fetch();
-    std::string_view unread() const { return std::string_view(unread_).substr(consumed_); }
+    std::string_view unread() const { return std::string_view(unread_).substr(consumed_bytes_); }
     void consume(std::size_t bytes);
     // The other side sends no more, and why not, if it has not finished in order.
     bool has_ended() const { return has_ended_; }
@@ -35,27 +35,27 @@ public:
 
     // These throw NetFailure. Waits and fetches; false at the end.
     Task<bool> receive(Deadline deadline);
-    // Until the network has taken what was written. Each `part` has so many milliseconds.
-    Task<> sent(std::int64_t patience);
+    // Until the network has taken what was written. Each `chunk_size` has so many milliseconds.
+    Task<> sent(std::int64_t timeout_ms);
 
     // Since when it has no request, or a stalled one; of a socket whose client has never sent
     // a message, since when it has got nothing either. Closing it would lose nothing.
     std::atomic<std::int64_t> idle_since{no_deadline};
 
 private:
-    void take(std::string_view piece);
+    void on_received(std::string_view piece);
 
     std::shared_ptr<Net> net_; // outlives the stream
     std::unique_ptr<Stream> stream_;
     String address_;
     std::atomic<Cell*> reader_{nullptr};
-    std::atomic<bool> has_news_{false};
+    std::atomic<bool> has_input_{false};
     std::atomic<bool> has_ended_{false};
     std::string failure_;
     Lock lock_;
     std::string arrived_;
     std::string unread_;
-    std::size_t consumed_ = 0; // of those
+    std::size_t consumed_bytes_ = 0; // of those
 };
 
 } // namespace janus::detail

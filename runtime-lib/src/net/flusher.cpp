@@ -6,7 +6,7 @@ namespace janus::detail {
 
 void Flusher::add(std::shared_ptr<Outbox> outbox)
 {
-    note_more();
+    mark_active();
     LockGuard const guard(lock_);
     waiting_.emplace_back(std::move(outbox), clock());
     if (waiting_.size() == 1) {
@@ -27,7 +27,7 @@ bool Flusher::has_work() noexcept
     return !waiting_.empty();
 }
 
-std::shared_ptr<Outbox> Flusher::take(std::int64_t added_until)
+std::shared_ptr<Outbox> Flusher::dequeue(std::int64_t added_until)
 {
     std::shared_ptr<Outbox> first;
     if (LockGuard const guard(lock_); !waiting_.empty() && waiting_.front().second <= added_until) {
@@ -39,13 +39,13 @@ std::shared_ptr<Outbox> Flusher::take(std::int64_t added_until)
 
 Turn Flusher::work()
 {
-    constexpr std::int64_t longest_wait = 4'000'000;
-    bool const goes_on = has_more_.exchange(false, std::memory_order_relaxed);
+    constexpr std::int64_t max_delay_ns = 4'000'000;
+    bool const is_active = has_more_.exchange(false, std::memory_order_relaxed);
     std::int64_t const now = clock();
     // A few at a time, but not so few that other actors make them late.
-    for (int written = 0; auto const outbox = take(now - (written >= 8 ? 3 * longest_wait
-                                                          : goes_on    ? longest_wait
-                                                                       : 0));
+    for (int written = 0; auto const outbox = dequeue(now - (written >= 8 ? 3 * max_delay_ns
+                                                             : is_active  ? max_delay_ns
+                                                                          : 0));
          ++written) {
         outbox->write_if_possible();
     }

@@ -18,7 +18,7 @@ public:
 
     // Any thread. It has its first message, or one more.
     void add(std::shared_ptr<Outbox> outbox);
-    void note_more() noexcept { has_more_.store(true, std::memory_order_relaxed); }
+    void mark_active() noexcept { has_more_.store(true, std::memory_order_relaxed); }
 
     std::string_view name() const noexcept override { return "flusher"; }
     bool has_work() noexcept override;
@@ -27,7 +27,7 @@ public:
 private:
     std::int64_t clock() const;
     // Null if none is due.
-    std::shared_ptr<Outbox> take(std::int64_t added_until);
+    std::shared_ptr<Outbox> dequeue(std::int64_t added_until);
 
     std::atomic<bool> has_more_{false};
     std::atomic<std::int64_t> writing_{0}; // nanoseconds in all

@@ -10,7 +10,7 @@ namespace {
 
 class Lines final : public Framing {
 public:
-    explicit Lines(std::size_t most) : most_(most) {}
+    explicit Lines(std::size_t max_size) : max_size_(max_size) {}
 
     Step read(std::string_view bytes) override
     {
@@ -18,9 +18,9 @@ public:
         searched_ = end == bytes.npos ? bytes.size() : 0;
         std::string_view line = bytes.substr(0, end);
         line.remove_suffix(line.ends_with('\r') ? 1 : 0);
-        return line.size() > most_ ? too_large(most_)
-               : end == bytes.npos ? Step{}
-                                   : text(end + 1, line);
+        return line.size() > max_size_ ? too_large(max_size_)
+               : end == bytes.npos     ? Step{}
+                                       : text(end + 1, line);
     }
     Step read_last(std::string_view rest) override
     {
@@ -32,18 +32,18 @@ public:
     }
 
 private:
-    std::size_t const most_;
+    std::size_t const max_size_;
     std::size_t searched_ = 0;
 };
 
 class LengthPrefixed final : public Framing {
 public:
-    LengthPrefixed(std::size_t width, std::size_t most) : width_(width), most_(most) {}
+    LengthPrefixed(std::size_t width, std::size_t max_size) : width_(width), max_size_(max_size) {}
 
     Step read(std::string_view bytes) override
     {
         std::uint64_t const size = number_in(bytes.substr(0, width_));
-        return size > most_                   ? too_large(most_)
+        return size > max_size_               ? too_large(max_size_)
                : bytes.size() < width_ + size ? Step{}
                                               : binary(width_ + size, bytes.substr(width_, size));
     }
@@ -61,7 +61,7 @@ public:
 
 private:
     std::size_t const width_;
-    std::size_t const most_;
+    std::size_t const max_size_;
 };
 
 class Raw final : public Framing {
@@ -89,9 +89,9 @@ Framing::Step Framing::text(std::size_t used, std::string_view bytes)
                                 : ended(invalid_data, "a text is not UTF-8");
 }
 
-Framing::Step Framing::too_large(std::size_t most)
+Framing::Step Framing::too_large(std::size_t max_size)
 {
-    return ended(too_big, "a message has more than " + std::to_string(most) + " bytes");
+    return ended(too_big, "a message has more than " + std::to_string(max_size) + " bytes");
 }
 
 std::uint64_t Framing::number_in(std::string_view bytes)
@@ -112,9 +112,9 @@ void Framing::append_number(std::string& out, std::uint64_t number, std::size_t 
 
 std::unique_ptr<Framing> make_framing(NetFraming const& framing, std::int64_t max_message)
 {
-    auto const most = static_cast<std::size_t>(std::max<std::int64_t>(max_message, 0));
+    auto const max_size = static_cast<std::size_t>(std::max<std::int64_t>(max_message, 0));
     if (which(framing) == NetFraming::Case::lines) {
-        return std::make_unique<Lines>(most);
+        return std::make_unique<Lines>(max_size);
     }
     if (which(framing) == NetFraming::Case::raw) {
         return std::make_unique<Raw>();
@@ -123,7 +123,7 @@ std::unique_ptr<Framing> make_framing(NetFraming const& framing, std::int64_t ma
     if (width < 1 || width > 8) {
         fail_because("the framing .length takes 1 to 8 bytes");
     }
-    return std::make_unique<LengthPrefixed>(static_cast<std::size_t>(width), most);
+    return std::make_unique<LengthPrefixed>(static_cast<std::size_t>(width), max_size);
 }
 
 } // namespace janus::detail

@@ -50,7 +50,7 @@ public:
     virtual void write(std::string& out, Outgoing const& message) const = 0;
     // Empty where there is no such thing.
     virtual std::string ping() const { return {}; }
-    virtual std::string goodbye(NetEvent::Closed const&) const { return {}; }
+    virtual std::string closing_bytes(NetEvent::Closed const&) const { return {}; }
 
 protected:
     static Step ended(std::int64_t code, String reason)
@@ -62,7 +62,7 @@ protected:
     {
         return {used, NetEvent{NetEvent::Binary{Bytes(bytes)}}};
     }
-    static Step too_large(std::size_t most);
+    static Step too_large(std::size_t max_size);
 
     // The highest byte first.
     static std::uint64_t number_in(std::string_view bytes);

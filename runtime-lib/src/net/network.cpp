@@ -17,7 +17,7 @@ namespace janus::detail {
 namespace {
 
 // Node closes its idle connections after 5 s.
-constexpr std::int64_t kept_for = 3'000;
+constexpr std::int64_t max_pooled_ms = 3'000;
 
 std::shared_ptr<Net> net_of(Runtime& runtime)
 {
@@ -33,7 +33,7 @@ std::shared_ptr<Net> net_of(Runtime& runtime)
         ::setrlimit(RLIMIT_NOFILE, &files);
     }
     try {
-        return open_tcp_net(Partners::anybody);
+        return open_tcp_net(PeerKind::any_host);
     } catch (std::runtime_error const& error) {
         fail_because(error.what());
     }
@@ -51,7 +51,7 @@ Network& Network::of_this_node()
     return static_cast<Network&>(*runtime.network);
 }
 
-Network::Network(Runtime& its_runtime) : runtime(its_runtime), net(net_of(runtime)) {}
+Network::Network(Runtime& node_runtime) : runtime(node_runtime), net(net_of(runtime)) {}
 
 Warn Network::warning() const
 {
@@ -95,8 +95,9 @@ Task<std::shared_ptr<Connection>> Network::dial(Destination to, Deadline deadlin
     }
     auto const made = Connection::open(net, secure(std::move(dialled->stream), session));
     made->set_reader(&current_cell());
-    WaitUntil greeting(deadline, [&] { return made->stream().unsent() == 0 || made->has_ended(); });
-    if (bool const is_over = co_await greeting; !is_over) {
+    WaitUntil handshake(deadline,
+                        [&] { return made->stream().unsent() == 0 || made->has_ended(); });
+    if (bool const is_over = co_await handshake; !is_over) {
         fail_with(NetError::Timeout{});
     }
     if (made->has_ended() && made->stream().unsent() != 0) {
@@ -110,8 +111,8 @@ void Network::keep(Destination const& to, std::shared_ptr<Connection> connection
     connection->set_reader(nullptr);
     connection->idle_since = runtime.coarse_milliseconds();
     LockGuard const guard(lock_);
-    kept_.emplace_hint(kept_.lower_bound(to), to, std::move(connection)); // the newest first
-    if (!std::exchange(sweeps_, true)) {
+    pool_.emplace_hint(pool_.lower_bound(to), to, std::move(connection)); // the newest first
+    if (!std::exchange(is_sweep_scheduled_, true)) {
         net->after(0, [this] { drop_stale(); });
     }
 }
@@ -119,10 +120,10 @@ void Network::keep(Destination const& to, std::shared_ptr<Connection> connection
 void Network::drop_stale()
 {
     LockGuard const guard(lock_);
-    std::erase_if(kept_, [now = runtime.coarse_milliseconds()](auto const& one) {
-        return one.second->has_news() || now - one.second->idle_since >= kept_for;
+    std::erase_if(pool_, [now = runtime.coarse_milliseconds()](auto const& one) {
+        return one.second->has_input() || now - one.second->idle_since >= max_pooled_ms;
     });
-    if ((sweeps_ = !kept_.empty())) {
+    if ((is_sweep_scheduled_ = !pool_.empty())) {
         net->after(1'000, [this] { drop_stale(); });
     }
 }
@@ -130,8 +131,8 @@ void Network::drop_stale()
 std::shared_ptr<Connection> Network::reuse(Destination const& to)
 {
     LockGuard const guard(lock_);
-    while (auto const found = kept_.extract(to)) {
-        if (!found.mapped()->has_news()) {
+    while (auto const found = pool_.extract(to)) {
+        if (!found.mapped()->has_input()) {
             return found.mapped();
         }
     }
@@ -202,7 +203,7 @@ void Network::stop()
     net->stop();
 }
 
-Task<> earlier_turns_stored()
+Task<> wait_for_earlier_commits()
 {
     ColdState const* const cold_state = current_cell().cold_state;
     if (cold_state != nullptr && cold_state->grain != nullptr) {

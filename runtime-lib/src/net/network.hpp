@@ -26,7 +26,7 @@ class Network final : public NodeNetwork {
 public:
     // That of the running actor's node, started at the first call. Throws NetFailure.
     static Network& of_this_node();
-    explicit Network(Runtime& its_runtime);
+    explicit Network(Runtime& node_runtime);
 
     // Throws NetFailure and ClusterError.
     Task<std::shared_ptr<Connection>> dial(Destination to, Deadline deadline);
@@ -58,15 +58,15 @@ private:
 
     Lock lock_;
     std::map<std::string, std::shared_ptr<Certificates>> certificates_;
-    std::multimap<Destination, std::shared_ptr<Connection>> kept_;
-    bool sweeps_ = false;
+    std::multimap<Destination, std::shared_ptr<Connection>> pool_;
+    bool is_sweep_scheduled_ = false;
     std::vector<std::weak_ptr<Acceptor>> acceptors_;
     std::vector<Flusher*> flushers_;
     std::map<std::uint32_t, Address> sockets_;
 };
 
 // Other machines must not learn what a grain's earlier turns may yet fail to store.
-Task<> earlier_turns_stored();
+Task<> wait_for_earlier_commits();
 /// Logs that a handler or an accept function has failed. `what` is the subject of the sentence,
 /// such as "http: the handler of GET /".
 void report_failure(std::string_view what, std::exception_ptr const& failure);

@@ -8,7 +8,7 @@ void Outbox::send(Outgoing const& message)
 {
     LockGuard const guard(lock_);
     if (is_open_ && is_full()) {
-        make_room();
+        on_full();
     }
     if (!is_open_) {
         return;
@@ -26,7 +26,7 @@ void Outbox::send(Outgoing const& message)
     if (waits || flusher_ == nullptr || cell_.cell->runtime->is_stopping()) {
         wake(*cell_.cell);
     } else {
-        before == 0 ? flusher_->add(shared_from_this()) : flusher_->note_more();
+        before == 0 ? flusher_->add(shared_from_this()) : flusher_->mark_active();
     }
 }
 
@@ -40,7 +40,7 @@ void Outbox::send_reply(std::string_view frame)
         connection_->stream().write(frame);
         return;
     }
-    if (replies_.size() >= Connection::part) {
+    if (replies_.size() >= Connection::chunk_size) {
         replies_.clear();
     }
     replies_ += frame;
@@ -62,10 +62,10 @@ void Outbox::write_if_possible()
     }
 }
 
-void Outbox::make_room()
+void Outbox::on_full()
 {
     // A sender that is told to wait may not: it is in a loop, or others wait for it.
-    constexpr std::size_t overdraft = std::size_t{64} << 20;
+    constexpr std::size_t max_excess = std::size_t{64} << 20;
     auto const limit = static_cast<std::size_t>(std::max<std::int64_t>(settings.outbox, 0));
     if (connection_->stream().unsent() == 0) {
         write_out(); // the other side is not slow, the socket's turn is
@@ -78,7 +78,7 @@ void Outbox::make_room()
         }
         sizes_.erase(sizes_.begin(), next);
         bytes_.erase(0, dropped);
-    } else if (settings.slow == NetSlow::close || bytes_.size() > limit + overdraft) {
+    } else if (settings.slow == NetSlow::close || bytes_.size() > limit + max_excess) {
         end(NetEvent::Closed{"too slow", policy_violation}, true);
     }
 }
@@ -93,7 +93,7 @@ void Outbox::write_out()
         connection_->stream().write(bytes_);
         unsent_ += bytes_.size();
         if (connection_->idle_since != no_deadline) { // who only listens is not idle
-            connection_->idle_since = now_milliseconds(*cell_.cell) + Connection::stalled_after;
+            connection_->idle_since = now_milliseconds(*cell_.cell) + Connection::stall_timeout_ms;
         }
     }
     bytes_.capacity() > 2'048 ? std::string().swap(bytes_) : bytes_.clear();
@@ -110,12 +110,12 @@ void Outbox::end(std::optional<NetEvent::Closed> reason, bool at_once)
         connection_->stream().abort();
     }
     if (is_open_.exchange(false)) {
-        bytes_ += framing->goodbye(reason.value_or(NetEvent::Closed{{}, normal_closure}));
+        bytes_ += framing->closing_bytes(reason.value_or(NetEvent::Closed{{}, normal_closure}));
         write_out();
         connection_->stream().finish();
     }
     reason_ = reason_ ? reason_ : std::move(reason);
-    has_news_ = true;
+    has_new_state_ = true;
     wake(*cell_.cell);
 }
 
@@ -153,13 +153,13 @@ bool Outbox::is_due()
 {
     LockGuard const guard(lock_);
     bool const has_backlog = !replies_.empty() || !bytes_.empty() || !waiting_.empty();
-    return has_news_ || (has_backlog && connection_->stream().unsent() == 0);
+    return has_new_state_ || (has_backlog && connection_->stream().unsent() == 0);
 }
 
 std::optional<NetEvent::Closed> Outbox::flush()
 {
     LockGuard const guard(lock_);
-    has_news_ = false;
+    has_new_state_ = false;
     if (connection_->stream().unsent() == 0) {
         write_out();
         for (Cell* const cell : std::exchange(waiting_, {})) {
@@ -169,7 +169,7 @@ std::optional<NetEvent::Closed> Outbox::flush()
     return reason_;
 }
 
-void Outbox::note_heard()
+void Outbox::on_message_received()
 {
     LockGuard const guard(lock_);
     connection_->idle_since = no_deadline;
@@ -180,7 +180,7 @@ bool Outbox::has_drained()
     LockGuard const guard(lock_);
     Stream& stream = connection_->stream();
     std::size_t const before = std::exchange(unsent_, stream.unsent() + stream.unacknowledged());
-    return std::exchange(was_held_up_, unsent_ != 0) && unsent_ < before;
+    return std::exchange(had_backlog_, unsent_ != 0) && unsent_ < before;
 }
 
 void Outbox::detach()

@@ -21,9 +21,9 @@ struct SocketSettings {
 
 class Outbox : public std::enable_shared_from_this<Outbox> {
 public:
-    Outbox(std::shared_ptr<Connection> connection, std::unique_ptr<Framing> its_framing,
-           SocketSettings its_settings, Address cell, Flusher* flusher)
-        : framing(std::move(its_framing)), settings(std::move(its_settings)),
+    Outbox(std::shared_ptr<Connection> connection, std::unique_ptr<Framing> socket_framing,
+           SocketSettings socket_settings, Address cell, Flusher* flusher)
+        : framing(std::move(socket_framing)), settings(std::move(socket_settings)),
           address(settings.address.is_empty() ? connection->address() : settings.address),
           cell_(cell), flusher_(flusher), connection_(std::move(connection))
     {}
@@ -52,7 +52,7 @@ public:
     // Gives the reason if it was closed.
     std::optional<NetEvent::Closed> flush();
     // The other side has sent a whole message: it is never closed to make room.
-    void note_heard();
+    void on_message_received();
     // Of the bytes that the other side had yet to take at the last call, it has taken some.
     bool has_drained();
     // The cell ends.
@@ -65,9 +65,9 @@ public:
 private:
     // All under the lock.
     bool is_full() const { return std::cmp_greater(bytes_.size(), settings.outbox); }
-    bool is_congested() const { return connection_->stream().unsent() >= Connection::part; }
+    bool is_congested() const { return connection_->stream().unsent() >= Connection::chunk_size; }
     void write_out();
-    void make_room();
+    void on_full();
     void end(std::optional<NetEvent::Closed> reason, bool at_once);
 
     Address const cell_;
@@ -79,10 +79,10 @@ private:
     std::vector<std::size_t> sizes_; // of its messages, if those may be dropped
     std::vector<Cell*> waiting_;
     std::size_t unsent_ = 0; // at that call, and all that was written since
-    bool was_held_up_ = false;
+    bool had_backlog_ = false;
     std::optional<NetEvent::Closed> reason_;
     std::atomic<bool> is_open_{true};
-    bool has_news_ = false;
+    bool has_new_state_ = false;
 };
 
 } // namespace janus::detail

@@ -14,10 +14,10 @@ constexpr ActorKind socket_kind{"socket", MailboxLimits()};
 
 // The events that the owner has not handled yet. Each asks for an acknowledgement.
 struct Window {
-    static constexpr std::size_t most_events = 16;
-    static constexpr std::size_t most_bytes = Connection::part;
+    static constexpr std::size_t max_events = 16;
+    static constexpr std::size_t max_bytes = Connection::chunk_size;
 
-    bool is_full() const { return events >= most_events || bytes >= most_bytes; }
+    bool is_full() const { return events >= max_events || bytes >= max_bytes; }
 
     Cell& socket;
     std::atomic<std::size_t> events{0};
@@ -75,13 +75,13 @@ public:
     }
 
     // Nobody: the accept function has failed.
-    void give_to(Address owner, bool ends_with_socket)
+    void set_owner(Address owner, bool ends_with_socket)
     {
         owner_ = owner;
         stops_owner_ = ends_with_socket;
         stage_ = Stage::open;
-        heard_ = now();
-        look_at_clock();
+        last_activity_ = now();
+        check_idle_and_ping();
         post_signal_about(owner_, Signal::Kind::monitor, address_of(cell()), monitor_);
     }
 
@@ -100,7 +100,7 @@ public:
         } else if (signal->kind == Kind::down) {
             owner_has_ended(signal->reason);
         } else if (signal->kind == Kind::halt) {
-            tell_closed({"shutdown", going_away}, cell().runtime->shutdown_milliseconds() / 5);
+            deliver_closed({"shutdown", going_away}, cell().runtime->shutdown_milliseconds() / 5);
         } else if (signal->kind == Kind::stop || signal->kind == Kind::kill) {
             outbox_->close({"shutdown", going_away});
             return end_incarnation(cell(), {});
@@ -111,7 +111,7 @@ public:
     bool has_work() noexcept override
     {
         return outbox_->is_due() || timer_.fired || can_read() ||
-               (stage_ == Stage::last_words && window_->events == 0) ||
+               (stage_ == Stage::closing && window_->events == 0) ||
                (stage_ == Stage::lingering && is_at_end_ && connection_->stream().unsent() == 0);
     }
 
@@ -120,44 +120,45 @@ public:
         if (stage_ != Stage::unowned) {
             read();
         }
-        bool const is_late = timer_.fired.exchange(false);
+        bool const timer_fired = timer_.fired.exchange(false);
         if (stage_ == Stage::lingering) {
             outbox_->flush();
-            return is_gone(is_late) ? end_incarnation(cell(), {}) : give_way();
+            return has_finished_lingering(timer_fired) ? end_incarnation(cell(), {})
+                                                       : yield_if_due();
         }
         std::optional<NetEvent::Closed> const closed = outbox_->flush();
-        if (stage_ == Stage::last_words && (is_late || window_->events == 0)) {
+        if (stage_ == Stage::closing && (timer_fired || window_->events == 0)) {
             linger();
         } else if (closed) {
-            tell_closed(*closed);
+            deliver_closed(*closed);
         } else if (is_at_end_ && !connection_->stream().failure().empty()) {
-            tell_closed({connection_->stream().failure(), abnormal_closure});
+            deliver_closed({connection_->stream().failure(), abnormal_closure});
         } else if (is_at_end_ && !outbox_->is_open()) {
-            tell_closed({"closed", normal_closure});
-        } else if (is_late && stage_ == Stage::open) {
-            look_at_clock();
+            deliver_closed({"closed", normal_closure});
+        } else if (timer_fired && stage_ == Stage::open) {
+            check_idle_and_ping();
         }
-        return give_way();
+        return yield_if_due();
     }
 
 private:
     enum class Stage : std::uint8_t {
         unowned,
         open,
-        last_words, // until the owner has handled `Closed`
-        lingering   // to close with something unread would take ours away from the other side
+        closing,  // until the owner has handled `Closed`
+        lingering // to close with something unread would take ours away from the other side
     };
-    static constexpr std::int64_t patience = 30'000;
+    static constexpr std::int64_t close_timeout_ms = 30'000;
 
     std::int64_t now() const { return now_milliseconds(cell()); }
-    void ring_at(Deadline due)
+    void set_timer(Deadline due)
     {
         disarm(timer_);
         arm(timer_, cell(), due);
     }
 
     // A client that never stops must not keep the worker.
-    Turn give_way()
+    Turn yield_if_due()
     {
         Worker* const worker = current().worker;
         if (spend_message(cell()) || worker == nullptr) {
@@ -171,7 +172,7 @@ private:
     bool can_read() const
     {
         return stage_ != Stage::unowned && !is_at_end_ &&
-               (has_unread_ || connection_->has_news()) &&
+               (has_unread_ || connection_->has_input()) &&
                (stage_ != Stage::open || !window_->is_full());
     }
 
@@ -184,7 +185,7 @@ private:
             if (stage_ != Stage::open || (!goes_on && !connection_->failure().empty())) {
                 is_at_end_ = !goes_on;
             } else if (!goes_on || !bytes.empty()) {
-                heard_ = cell().runtime->coarse_milliseconds();
+                last_activity_ = cell().runtime->coarse_milliseconds();
                 step = goes_on ? outbox_->framing->read(bytes) : outbox_->framing->read_last(bytes);
             }
             connection_->consume(step.used);
@@ -193,7 +194,7 @@ private:
                 outbox_->send_reply(step.reply);
             }
             if (step.event) {
-                take(*std::move(step.event));
+                on_event(*std::move(step.event));
             }
         }
         hold_unfinished();
@@ -212,7 +213,7 @@ private:
              network_.unfinished.hold(unfinished_, address_of(cell()), bytes)) {
             post_call(oldest, make_call([](Cell& socket) {
                           static_cast<SocketBody&>(*socket.body)
-                              .tell_closed({"too many unfinished messages", try_again_later});
+                              .deliver_closed({"too many unfinished messages", try_again_later});
                       }));
         }
     }
@@ -225,21 +226,21 @@ private:
         has_unread_ = false;
     }
 
-    void take(NetEvent event)
+    void on_event(NetEvent event)
     {
-        outbox_->note_heard();
+        outbox_->on_message_received();
         network_.unfinished.release(unfinished_);
         is_at_end_ = which(event) == NetEvent::Case::Eof;
         if (which(event) == NetEvent::Case::Closed) {
-            tell_closed(as<NetEvent::Closed>(event));
+            deliver_closed(as<NetEvent::Closed>(event));
         } else if (is_at_end_ && !outbox_->settings.half_open) {
-            tell_closed({"closed", normal_closure});
+            deliver_closed({"closed", normal_closure});
         } else {
-            tell(std::move(event));
+            deliver_event(std::move(event));
         }
     }
 
-    void tell(NetEvent event)
+    void deliver_event(NetEvent event)
     {
         Envelope* const envelope = make_envelope<NetEvent>(std::move(event));
         new Acknowledgement(window_, *envelope);
@@ -247,34 +248,35 @@ private:
     }
 
     // The other side is not silent while nobody listens, nor while it reads its way to a ping.
-    void look_at_clock()
+    void check_idle_and_ping()
     {
         auto const& settings = outbox_->settings;
         bool const reads = settings.ping > 0 && outbox_->has_drained();
-        heard_ = window_->is_full() || reads ? now() : heard_;
-        Deadline due = settings.idle > 0 ? heard_ + std::min<std::int64_t>(settings.idle, 1LL << 40)
-                                         : no_deadline;
+        last_activity_ = window_->is_full() || reads ? now() : last_activity_;
+        Deadline due = settings.idle > 0
+                           ? last_activity_ + std::min<std::int64_t>(settings.idle, 1LL << 40)
+                           : no_deadline;
         if (now() >= due) {
-            return tell_closed({"idle", going_away});
+            return deliver_closed({"idle", going_away});
         }
         if (settings.ping > 0) {
-            bool const pings = now() - heard_ >= settings.ping;
+            bool const pings = now() - last_activity_ >= settings.ping;
             if (pings) {
                 outbox_->send_ping();
             }
-            due = std::min(due, (pings ? now() : heard_) + settings.ping);
+            due = std::min(due, (pings ? now() : last_activity_) + settings.ping);
         }
         if (due != no_deadline) {
-            ring_at(due);
+            set_timer(due);
         }
     }
 
-    void tell_closed(NetEvent::Closed reason, std::int64_t time = patience)
+    void deliver_closed(NetEvent::Closed reason, std::int64_t time = close_timeout_ms)
     {
         if (stage_ != Stage::open) {
             return;
         }
-        stage_ = Stage::last_words;
+        stage_ = Stage::closing;
         drop_unfinished();
         window_->is_watched = true;
         reason_ = reason;
@@ -282,8 +284,8 @@ private:
             outbox_->close(reason);
         }
         reason.reason = reason.reason.is_empty() ? "closed" : reason.reason;
-        tell({std::move(reason)});
-        ring_at(now() + time);
+        deliver_event({std::move(reason)});
+        set_timer(now() + time);
     }
 
     void owner_has_ended(ExitReason const& how)
@@ -308,23 +310,23 @@ private:
         if (stops_owner_) {
             request_stop(owner_, {});
         }
-        heard_ = now();
-        ring_at(now() + 1'000);
+        last_activity_ = now();
+        set_timer(now() + 1'000);
     }
 
     // It waits for as long as the other side reads.
-    bool is_gone(bool is_late)
+    bool has_finished_lingering(bool timer_fired)
     {
         std::size_t const unsent = connection_->stream().unsent();
         if (is_at_end_ && (unsent == 0 || !connection_->failure().empty())) {
             return true;
         }
-        if (!is_late) {
+        if (!timer_fired) {
             return false;
         }
-        heard_ = std::exchange(unsent_, unsent) != unsent ? now() : heard_;
-        ring_at(now() + 1'000);
-        return now() - heard_ >= (unsent == 0 ? 1'000 : patience);
+        last_activity_ = std::exchange(unsent_, unsent) != unsent ? now() : last_activity_;
+        set_timer(now() + 1'000);
+        return now() - last_activity_ >= (unsent == 0 ? 1'000 : close_timeout_ms);
     }
 
     Network& network_ = Network::of_this_node();
@@ -337,9 +339,9 @@ private:
     bool stops_owner_ = false;
     bool has_unread_ = true; // which may hold a message
     bool is_at_end_ = false; // of what comes
-    std::int64_t heard_ = 0;
+    std::int64_t last_activity_ = 0;
     std::size_t unsent_ = 0;
-    UnfinishedMessages::Ticket unfinished_ = 0;
+    UnfinishedMessages::MessageId unfinished_ = 0;
     NetEvent::Closed reason_;
     Timer timer_;
 };
@@ -365,7 +367,7 @@ Task<NetSocket> open_socket(std::shared_ptr<Connection> connection,
                             owner.cell->owner == Owner::nobody &&
                             static_cast<std::int32_t>(owner.number - own.number) > 0;
         post_call(own, make_call([owner, ends = is_new && settings.was_accepted](Cell& socket) {
-                      static_cast<SocketBody&>(*socket.body).give_to(owner, ends);
+                      static_cast<SocketBody&>(*socket.body).set_owner(owner, ends);
                   }));
     });
     auto accepting = accept(NetSocket(outbox));

@@ -45,19 +45,20 @@ struct Listening {
     SocketSettings settings;
 };
 
-Task<> welcome(std::shared_ptr<Listening const> port, std::shared_ptr<Connection> connection)
+Task<> accept_connection(std::shared_ptr<Listening const> port,
+                         std::shared_ptr<Connection> connection)
 {
     // No actor is made for who fails the handshake.
     connection->set_reader(&current_cell());
     connection->idle_since = now_milliseconds(current_cell());
-    WaitUntil greeting(deadline_in(10'000), [&] {
+    WaitUntil handshake(deadline_in(10'000), [&] {
         return connection->stream().unsent() == 0 || connection->has_ended();
     });
-    co_await greeting;
+    co_await handshake;
     if (connection->stream().unsent() != 0) {
         co_return;
     }
-    connection->idle_since = now_milliseconds(current_cell()) + Connection::stalled_after;
+    connection->idle_since = now_milliseconds(current_cell()) + Connection::stall_timeout_ms;
     try {
         auto opening = open_socket(connection, make_framing(port->framing, port->max_message),
                                    port->settings, port->accept);
@@ -69,9 +70,9 @@ Task<> welcome(std::shared_ptr<Listening const> port, std::shared_ptr<Connection
     }
 }
 
-Task<> welcome_all(std::shared_ptr<Listening const> port)
+Task<> accept_loop(std::shared_ptr<Listening const> port)
 {
-    Nursery const welcoming = open_nursery();
+    Nursery const connection_tasks = open_nursery();
     BlockExit exit;
     try {
         for (;;) {
@@ -80,12 +81,13 @@ Task<> welcome_all(std::shared_ptr<Listening const> port)
             if (connection == nullptr) {
                 break;
             }
-            welcoming.spawn_sharing([port, connection] { return welcome(port, connection); });
+            connection_tasks.spawn_sharing(
+                [port, connection] { return accept_connection(port, connection); });
         }
     } catch (Cancelled const&) {
-        welcoming.cancel();
+        connection_tasks.cancel();
     }
-    auto closing = welcoming.close(exit);
+    auto closing = connection_tasks.close(exit);
     co_await closing;
 }
 
@@ -93,7 +95,7 @@ Task<NetListener> listen_with(std::function<Listening*()> open)
 {
     std::shared_ptr<Listening const> const port(open());
     make_framing(port->framing, 0); // or fails now
-    spawn_sharing_task([port] { return welcome_all(port); });
+    spawn_sharing_task([port] { return accept_loop(port); });
     co_return NetListener(port->acceptor);
 }
 

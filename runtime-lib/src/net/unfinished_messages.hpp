@@ -15,29 +15,29 @@ namespace janus::detail {
 class UnfinishedMessages {
 public:
     // Of one message; 0 is none.
-    using Ticket = std::uint64_t;
+    using MessageId = std::uint64_t;
 
     // Gives the sockets that must be closed now. One message may be of any size.
-    std::vector<Address> hold(Ticket& ticket, Address socket, std::size_t bytes)
+    std::vector<Address> hold(MessageId& message_id, Address socket, std::size_t bytes)
     {
-        constexpr std::size_t most = std::size_t{128} << 20;
+        constexpr std::size_t max_total_bytes = std::size_t{128} << 20;
         LockGuard const guard(lock_);
-        Held& held = all_[ticket = ticket != 0 ? ticket : ++last_ticket_];
+        Held& held = all_[message_id = message_id != 0 ? message_id : ++last_id_];
         total_ += bytes - held.bytes;
         held = {socket, bytes};
         std::vector<Address> oldest;
-        for (; total_ > most && all_.size() > 1; all_.erase(all_.begin())) {
+        for (; total_ > max_total_bytes && all_.size() > 1; all_.erase(all_.begin())) {
             total_ -= all_.begin()->second.bytes;
             oldest.push_back(all_.begin()->second.socket);
         }
         return oldest;
     }
 
-    void release(Ticket& ticket)
+    void release(MessageId& message_id)
     {
-        if (ticket != 0) {
+        if (message_id != 0) {
             LockGuard const guard(lock_);
-            auto const held = all_.extract(std::exchange(ticket, 0));
+            auto const held = all_.extract(std::exchange(message_id, 0));
             total_ -= held ? held.mapped().bytes : 0;
         }
     }
@@ -49,9 +49,9 @@ private:
     };
 
     Lock lock_;
-    std::map<Ticket, Held> all_;
+    std::map<MessageId, Held> all_;
     std::size_t total_ = 0;
-    Ticket last_ticket_ = 0;
+    MessageId last_id_ = 0;
 };
 
 } // namespace janus::detail

@@ -30,7 +30,7 @@ std::set<std::string> verified_offers(List<String> const& said)
 
 ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host)
     : options_(options), runtime_(host.runtime()), clock_(clock),
-      tcp_(net == nullptr ? open_tcp_net(Partners::nodes) : nullptr),
+      tcp_(net == nullptr ? open_tcp_net(PeerKind::nodes) : nullptr),
       tls_(net != nullptr || options.cluster.tls.empty()
                ? nullptr
                : open_tls_net(*tcp_, {options.cluster.tls, options.cluster.name,

@@ -45,10 +45,10 @@ std::string text_of(tcp::endpoint const& at)
 // Shared by a stream and the operations under way; the last of them closes it.
 class TcpConnection : public std::enable_shared_from_this<TcpConnection> {
 public:
-    TcpConnection(tcp::socket socket, Partners partners)
+    TcpConnection(tcp::socket socket, PeerKind peer_kind)
         : socket_(std::move(socket)), handle_(socket_.native_handle())
     {
-        if (partners == Partners::nodes) {
+        if (peer_kind == PeerKind::nodes) {
             platform::limit_retransmission(handle_, retransmission_timeout);
         } else { // a client may read slowly, but its machine must be there
             platform::enable_keepalive(handle_, keepalive_idle, keepalive_interval);
@@ -61,7 +61,7 @@ public:
     void read(Stream::Received received)
     {
         received_ = std::move(received);
-        on_its_thread(&TcpConnection::read_next);
+        post_to_network_thread(&TcpConnection::read_next);
     }
 
     void write(std::string_view bytes)
@@ -70,18 +70,18 @@ public:
         if (unsent_.empty()) {
             bytes.remove_prefix(send(bytes));
             if (!bytes.empty()) {
-                on_its_thread(&TcpConnection::write_rest);
+                post_to_network_thread(&TcpConnection::write_rest);
             }
         }
         unsent_ += bytes;
     }
 
     // The mark keeps the network's thread asleep meanwhile.
-    bool poll(std::function<bool()> const& goes_on)
+    bool poll(std::function<bool()> const& should_continue)
     {
         set(SOL_SOCKET, SO_RCVLOWAT, 4'096);
         bool has_come = false;
-        while (!has_come && goes_on()) {
+        while (!has_come && should_continue()) {
             has_come = receive();
         }
         set(SOL_SOCKET, SO_RCVLOWAT, 1);
@@ -100,15 +100,15 @@ public:
     {
         LockGuard const guard(lock_);
         is_paused_ = is_paused;
-        if (!is_paused && std::exchange(rests_, false)) {
-            on_its_thread(&TcpConnection::read_next);
+        if (!is_paused && std::exchange(is_read_suspended_, false)) {
+            post_to_network_thread(&TcpConnection::read_next);
         }
     }
 
     std::size_t unsent()
     {
         LockGuard const guard(lock_);
-        return unsent_.size() - sent_;
+        return unsent_.size() - sent_bytes_;
     }
 
     std::size_t unacknowledged() const { return platform::unacknowledged_bytes(handle_); }
@@ -125,7 +125,7 @@ public:
     void abort()
     {
         platform::reset_connection(handle_);
-        on_its_thread(&TcpConnection::cancel_waits);
+        post_to_network_thread(&TcpConnection::cancel_waits);
     }
 
     std::string other_address()
@@ -150,7 +150,7 @@ private:
         socket_.cancel(ignored);
     }
 
-    void on_its_thread(void (TcpConnection::*step)())
+    void post_to_network_thread(void (TcpConnection::*step)())
     {
         asio::post(socket_.get_executor(), [self = shared_from_this(), step] { (*self.*step)(); });
     }
@@ -159,8 +159,8 @@ private:
     {
         receive();
         LockGuard const guard(lock_);
-        rests_ = is_paused_;
-        if (!rests_ && !is_closed_.load(std::memory_order_acquire)) {
+        is_read_suspended_ = is_paused_;
+        if (!is_read_suspended_ && !is_closed_.load(std::memory_order_acquire)) {
             socket_.async_wait(tcp::socket::wait_read,
                                [self = shared_from_this()](error_code) { self->read_next(); });
         }
@@ -205,9 +205,9 @@ private:
     bool send_rest()
     {
         LockGuard const guard(lock_);
-        sent_ += send(std::string_view(unsent_).substr(sent_));
-        if (sent_ >= unsent_.size() / 2) {
-            unsent_.substr(std::exchange(sent_, 0)).swap(unsent_);
+        sent_bytes_ += send(std::string_view(unsent_).substr(sent_bytes_));
+        if (sent_bytes_ >= unsent_.size() / 2) {
+            unsent_.substr(std::exchange(sent_bytes_, 0)).swap(unsent_);
         }
         if (!unsent_.empty()) {
             socket_.async_wait(tcp::socket::wait_write,
@@ -226,21 +226,24 @@ private:
 
     Lock lock_;
     std::string unsent_;
-    std::size_t sent_ = 0; // of those
+    std::size_t sent_bytes_ = 0; // of those
     bool is_paused_ = false;
-    bool rests_ = false; // no read waits
+    bool is_read_suspended_ = false; // no read waits
     bool finishes_ = false;
 };
 
 class TcpStream final : public Stream {
 public:
-    TcpStream(tcp::socket socket, Partners partners)
-        : connection_(std::make_shared<TcpConnection>(std::move(socket), partners))
+    TcpStream(tcp::socket socket, PeerKind peer_kind)
+        : connection_(std::make_shared<TcpConnection>(std::move(socket), peer_kind))
     {}
     ~TcpStream() override { connection_->close(); }
     void read(Received received) override { connection_->read(std::move(received)); }
     void write(std::string_view bytes) override { connection_->write(bytes); }
-    bool poll(std::function<bool()> const& goes_on) override { return connection_->poll(goes_on); }
+    bool poll(std::function<bool()> const& should_continue) override
+    {
+        return connection_->poll(should_continue);
+    }
     void pause_reading(bool is_paused) override { connection_->pause_reading(is_paused); }
     std::size_t unsent() override { return connection_->unsent(); }
     std::size_t unacknowledged() override { return connection_->unacknowledged(); }
@@ -259,10 +262,10 @@ private:
 
 class TcpNet final : public Net {
 public:
-    explicit TcpNet(Partners partners) : partners_(partners)
+    explicit TcpNet(PeerKind peer_kind) : peer_kind_(peer_kind)
     {
         thread_.emplace(
-            [this] { return partners_ == Partners::nodes ? context_.run() != 0 : run_some(); });
+            [this] { return peer_kind_ == PeerKind::nodes ? context_.run() != 0 : run_some(); });
     }
     ~TcpNet() override { stop(); }
 
@@ -291,7 +294,7 @@ public:
     } catch (boost::system::system_error const& error) {
         std::string const text = "cannot listen on '" + address + "': " + error.code().message() +
                                  "\nChoose another address" +
-                                 (partners_ == Partners::nodes ? " for --listen" : "") +
+                                 (peer_kind_ == PeerKind::nodes ? " for --listen" : "") +
                                  "; port 0 is any free one.";
         error.code() == asio::error::address_in_use ? throw AddressInUse(text)
                                                     : throw ClusterError(text);
@@ -346,10 +349,10 @@ private:
     bool run_some()
     {
         WakeBatch const together;
-        bool const goes_on = context_.run_one() != 0;
+        bool const should_continue = context_.run_one() != 0;
         for (int more = 64; more > 0 && context_.poll_one() != 0; --more) {
         }
-        return goes_on;
+        return should_continue;
     }
 
     void accept(std::shared_ptr<tcp::acceptor> const& acceptor, Accepted const& accepted)
@@ -362,7 +365,7 @@ private:
             pollfd waiting{acceptor->native_handle(), POLLIN, 0};
             if (!error || ::poll(&waiting, 1, 0) == 1) {
                 accepted(error ? nullptr
-                               : std::make_unique<TcpStream>(std::move(socket), partners_));
+                               : std::make_unique<TcpStream>(std::move(socket), peer_kind_));
             }
             after(error ? 20 : 0, [=, this] { accept(acceptor, accepted); });
         });
@@ -371,18 +374,18 @@ private:
     void dial(tcp::resolver::results_type const& found, Connected const& connected)
     {
         auto const socket = std::make_shared<tcp::socket>(context_);
-        after(partners_ == Partners::nodes ? 2'000 : 30'000, [waiting = std::weak_ptr(socket)] {
+        after(peer_kind_ == PeerKind::nodes ? 2'000 : 30'000, [waiting = std::weak_ptr(socket)] {
             if (error_code ignored; auto const late = waiting.lock()) {
                 late->close(ignored);
             }
         });
         asio::async_connect(*socket, found, [=, this](error_code error, tcp::endpoint const&) {
-            connected(error ? nullptr : std::make_unique<TcpStream>(std::move(*socket), partners_),
+            connected(error ? nullptr : std::make_unique<TcpStream>(std::move(*socket), peer_kind_),
                       error == asio::error::connection_refused);
         });
     }
 
-    Partners const partners_;
+    PeerKind const peer_kind_;
     asio::io_context context_{1};
     asio::executor_work_guard<asio::io_context::executor_type> const work_{context_.get_executor()};
     tcp::resolver resolver_{context_};
@@ -393,9 +396,9 @@ private:
 
 } // namespace
 
-std::unique_ptr<Net> open_tcp_net(Partners partners)
+std::unique_ptr<Net> open_tcp_net(PeerKind peer_kind)
 {
-    return std::make_unique<TcpNet>(partners);
+    return std::make_unique<TcpNet>(peer_kind);
 }
 
 std::string joined_address(std::string const& host, std::string const& port)

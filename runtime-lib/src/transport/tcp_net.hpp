@@ -7,10 +7,10 @@
 namespace janus::detail {
 
 // Nodes answer soon, or count as gone.
-enum class Partners : std::uint8_t { nodes, anybody };
+enum class PeerKind : std::uint8_t { nodes, any_host };
 
 // It outlives its streams.
-std::unique_ptr<Net> open_tcp_net(Partners partners);
+std::unique_ptr<Net> open_tcp_net(PeerKind peer_kind);
 
 std::string joined_address(std::string const& host, std::string const& port);
 // Host and port; the port is empty if it is no such address.

@@ -110,14 +110,18 @@ public:
         session_->decrypt({}, nothing); // who has dialled says hello
         session_->plain->read(
             [open = std::weak_ptr(session_), received](std::string_view piece) mutable {
-                if (auto const session = open.lock(); session && !take(*session, piece, received)) {
+                if (auto const session = open.lock();
+                    session && !on_received(*session, piece, received)) {
                     open.reset();
                     received({});
                 }
             });
     }
     void write(std::string_view bytes) override { session_->write(bytes); }
-    bool poll(std::function<bool()> const& goes_on) override { return plain().poll(goes_on); }
+    bool poll(std::function<bool()> const& should_continue) override
+    {
+        return plain().poll(should_continue);
+    }
     void pause_reading(bool is_paused) override { plain().pause_reading(is_paused); }
     std::size_t unsent() override { return session_->is_established ? plain().unsent() : 1; }
     std::size_t unacknowledged() override { return plain().unacknowledged(); }
@@ -137,18 +141,18 @@ public:
 private:
     Stream& plain() const { return *session_->plain; }
 
-    static bool take(TlsSession& session, std::string_view piece, Received const& received)
+    static bool on_received(TlsSession& session, std::string_view piece, Received const& received)
     {
         std::string text;
         bool const was_established = session.is_established;
-        bool const goes_on = !piece.empty() && session.decrypt(piece, text);
+        bool const should_continue = !piece.empty() && session.decrypt(piece, text);
         if (!was_established && session.is_established && session.all_sent) {
             session.all_sent();
         }
         if (!text.empty()) {
             received(text);
         }
-        return goes_on;
+        return should_continue;
     }
 
     std::shared_ptr<TlsSession> const session_;

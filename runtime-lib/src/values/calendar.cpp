@@ -19,7 +19,7 @@ std::tm calendar_parts(Timestamp time)
     return parts;
 }
 
-bool lies_within(std::int64_t value, std::int64_t low, std::int64_t high)
+bool is_in_range(std::int64_t value, std::int64_t low, std::int64_t high)
 {
     return low <= value && value <= high;
 }
@@ -31,9 +31,9 @@ Option<Timestamp> Timestamp::from_date(std::int64_t year, std::int64_t month, st
 {
     namespace chrono = std::chrono;
     constexpr int max_year = static_cast<int>(chrono::year::max());
-    if (!lies_within(year, -max_year, max_year) || !lies_within(month, 1, 12) ||
-        !lies_within(day, 1, 31) || !lies_within(hour, 0, 23) || !lies_within(minute, 0, 59) ||
-        !lies_within(second, 0, 59)) {
+    if (!is_in_range(year, -max_year, max_year) || !is_in_range(month, 1, 12) ||
+        !is_in_range(day, 1, 31) || !is_in_range(hour, 0, 23) || !is_in_range(minute, 0, 59) ||
+        !is_in_range(second, 0, 59)) {
         return none;
     }
     auto const date =

@@ -77,15 +77,15 @@ String padded(std::string text, Spec const& spec, char natural_align)
     if (size >= spec.width) {
         return String(text);
     }
-    std::size_t const room = spec.width - size;
+    std::size_t const padding_size = spec.width - size;
     if (spec.zero && spec.align == 0 && natural_align == '>') {
         std::size_t const sign = !text.empty() && text[0] == '-' ? 1 : 0;
-        return String(text.insert(sign, room, '0'));
+        return String(text.insert(sign, padding_size, '0'));
     }
     char const align = spec.align != 0 ? spec.align : natural_align;
-    std::size_t const left = align == '<' ? 0 : align == '>' ? room : room / 2;
+    std::size_t const left = align == '<' ? 0 : align == '>' ? padding_size : padding_size / 2;
     text.insert(0, left, spec.fill);
-    text.append(room - left, spec.fill);
+    text.append(padding_size - left, spec.fill);
     return String(text);
 }
 

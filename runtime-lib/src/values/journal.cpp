@@ -35,8 +35,8 @@ void Journal::close() noexcept
 void Journal::write(std::size_t offset) noexcept
 {
     // A hash table counts in 32 bits, and is renumbered when it is stored as a whole.
-    constexpr std::size_t largest_offset = std::size_t{1} << 31;
-    if (notes_->numbers.size() == notes_->limit || offset > largest_offset) {
+    constexpr std::size_t max_offset = std::size_t{1} << 31;
+    if (notes_->numbers.size() == notes_->limit || offset > max_offset) {
         return close();
     }
     try {
@@ -89,7 +89,7 @@ Journal ArrayHeader::take_journal()
     return std::move(journal);
 }
 
-void ArrayHeader::give_journal(Journal given) noexcept
+void ArrayHeader::set_journal(Journal given) noexcept
 {
     if (given.is_open()) {
         journal = std::move(given);

@@ -66,6 +66,6 @@ TEST_CASE("a target that is neither a path nor an HTTP URL is refused", "[http]"
 
 TEST_CASE("only header names of visible ASCII are sent, whatever the sign of char", "[http]")
 {
-    CHECK(janus::detail::are_safe({{"X-Size", "groß"}}));
-    CHECK_FALSE(janus::detail::are_safe({{"X-Größe", "large"}}));
+    CHECK(janus::detail::are_valid_headers({{"X-Size", "groß"}}));
+    CHECK_FALSE(janus::detail::are_valid_headers({{"X-Größe", "large"}}));
 }

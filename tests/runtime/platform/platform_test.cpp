@@ -61,7 +61,7 @@ struct Connection {
     std::promise<std::unique_ptr<Stream>> dialled;
     std::promise<void> server_ended;
     std::promise<void> client_ended;
-    std::unique_ptr<Net> const net = open_tcp_net(Partners::anybody);
+    std::unique_ptr<Net> const net = open_tcp_net(PeerKind::any_host);
     std::string address;
     std::unique_ptr<Stream> server;
     std::unique_ptr<Stream> client;

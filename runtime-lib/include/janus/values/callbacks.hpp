@@ -113,8 +113,8 @@ Task<State> walk_waiting(Items items, State state, Call call, Step step)
     using Value = Returned<Call, State&, Element const&>;
     for (Element const& element : std::as_const(items)) {
         Task<Value> pending = call(state, element);
-        Value answer = co_await pending;
-        if (!step(state, element, std::move(answer))) {
+        Value outcome = co_await pending;
+        if (!step(state, element, std::move(outcome))) {
             break;
         }
     }

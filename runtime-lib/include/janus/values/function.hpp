@@ -19,7 +19,7 @@ namespace detail {
 // A closure that gives nothing serves where a Unit is wanted: `R` of a generic function is one
 // then.
 template <class F, class R, class... Arguments>
-concept Gives = std::is_invocable_r_v<R, F, Arguments...> ||
+concept InvocableAs = std::is_invocable_r_v<R, F, Arguments...> ||
     (std::is_same_v<R, Unit>&& std::is_void_v<std::invoke_result_t<F, Arguments...>>);
 
 } // namespace detail
@@ -28,7 +28,7 @@ template <class R, class... Arguments> class Function<R(Arguments...)> {
 public:
     template <class F>
         requires(!std::is_same_v<std::remove_cvref_t<F>, Function> &&
-                 detail::Gives<std::decay_t<F>&, R, Arguments...>)
+                 detail::InvocableAs<std::decay_t<F>&, R, Arguments...>)
     Function(F&& closure) : closure_(new Holder<std::decay_t<F>>(std::forward<F>(closure))) {}
     Function() noexcept {}
     // Around a closure whose first parameter is this function. It may keep it: no cycle, as the

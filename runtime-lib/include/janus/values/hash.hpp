@@ -32,7 +32,7 @@ std::uint64_t hash_bytes(std::string_view bytes) noexcept;
 
 // Beside the type, where a type that implements Janus's `Hash` has it.
 template <class T>
-concept HashesItself = requires(T const& value)
+concept HasCustomHash = requires(T const& value)
 {
     janus_hash(value);
 };
@@ -91,7 +91,7 @@ template <class T> std::uint64_t hash_sum(T const& sum)
 template <class T> std::uint64_t hash_of(T const& value)
 {
     using namespace detail;
-    if constexpr (HashesItself<T>) {
+    if constexpr (HasCustomHash<T>) {
         return mix(static_cast<std::uint64_t>(janus_hash(value)));
     } else if constexpr (std::is_enum_v<T>) {
         return hash_number(static_cast<std::underlying_type_t<T>>(value));

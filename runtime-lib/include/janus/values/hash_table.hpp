@@ -138,11 +138,11 @@ private:
             }
             slots_.erase(slots_.begin() + static_cast<std::ptrdiff_t>(out), slots_.end());
         }
-        std::size_t room = 8;
-        while (room < size_ * 4) {
-            room *= 2;
+        std::size_t index_size = 8;
+        while (index_size < size_ * 4) {
+            index_size *= 2;
         }
-        index_.assign(room, unused);
+        index_.assign(index_size, unused);
         for (std::size_t i = 0; i < slots_.size(); ++i) {
             place(slots_[i].hash, i);
         }

@@ -71,7 +71,7 @@ bool comes_before(Unique<T, Tag> const& a, Unique<T, Tag> const& b)
 }
 
 // Reads what a comparison of the program returned: `a < b`, or a number like `compare(a, b)`.
-struct SaysLess {
+struct MeansLess {
     bool operator()(bool is_less) const { return is_less; }
     bool operator()(std::int64_t difference) const { return difference < 0; }
     bool operator()(int difference) const { return difference < 0; }

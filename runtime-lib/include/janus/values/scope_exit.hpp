@@ -15,7 +15,7 @@ namespace janus {
 namespace detail {
 
 template <class T>
-concept TellsItsError = requires(T const& value)
+concept HasIsError = requires(T const& value)
 {
     value.is_error();
 };
@@ -67,7 +67,7 @@ public:
     // By an exception, or with an error as the result.
     bool is_error() const
     {
-        if constexpr (detail::TellsItsError<Value>) {
+        if constexpr (detail::HasIsError<Value>) {
             if (value_ && value_->is_error()) {
                 return true;
             }

@@ -396,8 +396,9 @@ private:
         return detail::walk(
             self(), Option<T>(),
             [order](Option<T>& best, T const& element) mutable {
-                return best.is_some() ? detail::call_then(order, detail::SaysLess{}, element, *best)
-                                      : detail::without_call<F, T, T>(!largest);
+                return best.is_some()
+                           ? detail::call_then(order, detail::MeansLess{}, element, *best)
+                           : detail::without_call<F, T, T>(!largest);
             },
             [](Option<T>& best, T const& element, bool is_less) {
                 if (is_less != largest) {

@@ -58,10 +58,10 @@ private:
     // A value inside of `depth` others waits until the outermost is gone.
     static void destroy(Held* held) noexcept
     {
-        constexpr int deepest = 100;
+        constexpr int max_depth = 100;
         static constinit thread_local int depth = 0;
         static constinit thread_local Held* waiting = nullptr;
-        if (depth == deepest) {
+        if (depth == max_depth) {
             held->count.store(reinterpret_cast<std::uintptr_t>(std::exchange(waiting, held)),
                               std::memory_order_relaxed);
             return;

@@ -76,7 +76,7 @@ struct ArrayHeader {
     // A copy if the array is shared.
     Journal take_journal();
     // To an array that is not.
-    void give_journal(Journal given) noexcept;
+    void set_journal(Journal given) noexcept;
 };
 
 template <class T> class ArrayView;
@@ -128,19 +128,19 @@ public:
 
     bool is_own() const noexcept { return !must_move(0); }
 
-    // Nobody else sees the elements afterwards, and `room` of them fit. All may be changed.
-    void own(std::size_t room)
+    // Nobody else sees the elements afterwards, and `min_capacity` of them fit. All may be changed.
+    void own(std::size_t min_capacity)
     {
-        if (must_move(room)) [[unlikely]] {
-            make_own(room);
+        if (must_move(min_capacity)) [[unlikely]] {
+            make_own(min_capacity);
         }
     }
     void own() { own(size_); }
     // The same for who changes, adds or removes only the element at this position.
-    void own_for(std::size_t at, std::size_t room)
+    void own_for(std::size_t at, std::size_t min_capacity)
     {
-        if (must_move(room)) [[unlikely]] {
-            own_and_note(at, room);
+        if (must_move(min_capacity)) [[unlikely]] {
+            own_and_note(at, min_capacity);
         }
     }
     // Enough to write into an element that there is: views may go on seeing it.
@@ -211,33 +211,36 @@ private:
     {
         return reinterpret_cast<Header*>(reinterpret_cast<char*>(data_) - offset);
     }
-    bool must_move(std::size_t room) const noexcept
+    bool must_move(std::size_t min_capacity) const noexcept
     {
-        return !data_ ? room != 0
-                      : room > capacity_ || header()->count.load(std::memory_order_acquire) != 1;
+        return !data_ ? min_capacity != 0
+                      : min_capacity > capacity_ ||
+                            header()->count.load(std::memory_order_acquire) != 1;
     }
     // Gives the journal that the elements had.
-    Journal make_own(std::size_t room, bool appends = false)
+    Journal make_own(std::size_t min_capacity, bool appends = false)
     {
         Journal journal =
             data_ && header()->journal.is_open() ? header()->take_journal() : Journal();
         // Appending does not disturb the elements that views see.
-        if (must_move(room) && !(appends && room <= capacity_ && only_viewed())) {
-            move_to(room <= capacity_ ? (room < size_ ? size_ : room) : grown(room), appends);
+        if (must_move(min_capacity) && !(appends && min_capacity <= capacity_ && only_viewed())) {
+            move_to(min_capacity <= capacity_ ? (min_capacity < size_ ? size_ : min_capacity)
+                                              : grown(min_capacity),
+                    appends);
         }
         return journal;
     }
-    void own_and_note(std::size_t at, std::size_t room)
+    void own_and_note(std::size_t at, std::size_t min_capacity)
     {
-        if (Journal journal = make_own(room, at == size_); journal.is_open()) {
+        if (Journal journal = make_own(min_capacity, at == size_); journal.is_open()) {
             journal.note(at);
-            header()->give_journal(std::move(journal));
+            header()->set_journal(std::move(journal));
         }
     }
-    std::size_t grown(std::size_t room) const noexcept
+    std::size_t grown(std::size_t min_capacity) const noexcept
     {
         std::size_t const doubled = capacity_ * 2;
-        std::size_t const wanted = room > doubled ? room : doubled;
+        std::size_t const wanted = min_capacity > doubled ? min_capacity : doubled;
         return wanted < 4 ? 4 : wanted;
     }
     static T* allocate(std::size_t capacity)

@@ -46,7 +46,7 @@ concept HasToText = requires(T const& value)
 
 // Beside the type, where a type that implements Janus's `Display` has it.
 template <class T>
-concept ShowsItself = requires(T const& value)
+concept HasCustomText = requires(T const& value)
 {
     janus_text(value);
 };
@@ -177,7 +177,7 @@ template <class T> void write_result(std::string& out, T const& result)
 
 template <class T> void write_text(std::string& out, T const& value, bool nested)
 {
-    if constexpr (ShowsItself<T>) {
+    if constexpr (HasCustomText<T>) {
         out += janus_text(value).view();
     } else if constexpr (std::is_same_v<T, bool>) {
         out += value ? "true" : "false";
@@ -234,7 +234,7 @@ template <class T> void write_text(std::string& out, T const& value, bool nested
 // The text that an Error keeps of a generated error: `Other { code: 5 }`, or the text it prints as.
 template <class E> String describe_error(E const& error)
 {
-    if constexpr (ShowsItself<E>) {
+    if constexpr (HasCustomText<E>) {
         return janus_text(error);
     }
     std::string out(case_name(error));

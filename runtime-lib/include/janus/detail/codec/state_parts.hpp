@@ -79,7 +79,7 @@ struct JournalAccess {
             }
             Journal journal = all.elements_.make_own(all.elements_.size());
             std::uint64_t const baseline = restart(journal);
-            all.elements_.header()->give_journal(std::move(journal));
+            all.elements_.header()->set_journal(std::move(journal));
             return baseline;
         } else if constexpr (DequeShape<C>) {
             return restart(all.elements_.own().journal);
