@@ -128,10 +128,25 @@ using HttpHandler = Function<Task<Result<HttpResponse, Error>>(HttpRequest)>;
 // A handler that shares no variable with anybody may run on all workers at once.
 enum class Handling : std::uint8_t { on_one_strand, in_parallel };
 
+/// What a server accepts from one request.
 struct HttpLimits {
-    std::int64_t max_head = 8 * 1024;         // more bytes are answered with 431
-    std::int64_t max_body = 16 * 1024 * 1024; // with 413
-    std::int64_t timeout = 30'000;            // for a head, or 64 KiB of a body; with 408
+    /// The size limit of the request line and headers in bytes. A larger head gets status 431.
+    std::int64_t max_head = 8 * 1024;
+    /// The size limit of the body in bytes. A larger body gets status 413.
+    std::int64_t max_body = 16 * 1024 * 1024;
+    /// The time limit for the head, and for each 64 KiB of a body. A slower request gets status
+    /// 408, and a client that reads the response more slowly is disconnected.
+    Duration timeout = seconds(30);
+};
+
+/// The settings of `http_listen` and `http_serve`.
+struct HttpServerOptions {
+    /// What the server accepts from one request.
+    HttpLimits limits = {};
+    /// The folder with the server's certificate and key, or empty for plain HTTP.
+    String tls = {};
+    /// At this limit idle connections are evicted. If none is idle, new connections are refused.
+    std::int64_t max_connections = default_max_connections;
 };
 
 // A listening server; a handle, copies are the same server. It stops listening when the last copy
@@ -160,18 +175,12 @@ private:
     std::shared_ptr<State> state_;
 };
 
-// Port 0 takes any free one.
-NetTask<HttpServer> http_listen(std::int64_t port, String address,
-                                std::int64_t max_head = HttpLimits().max_head,
-                                std::int64_t max_body = HttpLimits().max_body,
-                                std::int64_t timeout = HttpLimits().timeout, String tls = {},
-                                std::int64_t max_connections = default_max_connections);
-// listen and serve in one, on all addresses.
-NetTask<> http_serve(std::int64_t port, HttpHandler handler,
-                     std::int64_t max_head = HttpLimits().max_head,
-                     std::int64_t max_body = HttpLimits().max_body,
-                     std::int64_t timeout = HttpLimits().timeout, String tls = {},
-                     std::int64_t max_connections = default_max_connections,
+/// Opens a port on a local address. Port 0 selects a free port. Connections wait until
+/// `HttpServer::serve` is called. Fails with `AddressInUse`, with `BadUrl` if the port is out of
+/// range, and with `Failed` if the address, the certificates or a trusted proxy cannot be used.
+NetTask<HttpServer> http_listen(std::int64_t port, String address, HttpServerOptions options = {});
+/// Listens on all addresses and serves requests. See `http_listen` and `HttpServer::serve`.
+NetTask<> http_serve(std::int64_t port, HttpHandler handler, HttpServerOptions options = {},
                      Handling handling = {});
 
 // The body of an answer that is being sent. One writes at a time.
@@ -191,6 +200,25 @@ private:
 };
 using HttpProducer = Function<Task<Result<void, Error>>(HttpBody)>;
 
+/// The settings of `http_websocket`.
+struct HttpWebSocketOptions {
+    /// The subprotocols that the server supports, in the order of its preference.
+    List<String> protocols = {};
+    /// Other sites whose pages may connect, such as `https://example.org`, or `*` for all sites.
+    List<String> origins = {};
+    /// Whether the server accepts a client's offer of permessage-deflate (RFC 7692).
+    bool compress = false;
+    /// What `NetSocket::send` does when the send queue is full.
+    NetSlow slow = NetSlow::close;
+    /// The capacity of the socket's send queue, in bytes.
+    std::int64_t outbox = default_outbox;
+    /// A received message with more bytes than this closes the socket.
+    std::int64_t max_message = default_max_message;
+    /// The socket is closed after receiving nothing for this long, and sends a ping after half of
+    /// this time. Zero turns both off.
+    Duration idle = seconds(60);
+};
+
 // If `produce` fails the connection is cut, so that no client takes a part for the whole.
 HttpResponse http_stream(HttpProducer produce, String const& content_type, std::int64_t status);
 // The connection becomes a socket, whose messages are server-sent events.
@@ -198,22 +226,34 @@ HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox);
 // Likewise a WebSocket, or the refusal of a request that is no handshake, or comes from a page of
 // another site than this one and `origins`.
 HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
-                            List<String> const& protocols = {}, List<String> const& origins = {},
-                            bool compress = false, NetSlow slow = {},
-                            std::int64_t outbox = default_outbox,
-                            std::int64_t max_message = default_max_message,
-                            std::int64_t idle = 60'000);
+                            HttpWebSocketOptions const& options = {});
 // The file below the folder that the path names behind `prefix`.
 Task<HttpResponse> http_files(String folder, HttpRequest request, String prefix);
 HttpResponse http_redirect(String const& location, std::int64_t status);
 
-// `timeout` is for all of it. `tls` counts for https only.
-NetTask<HttpResponse> http_get(String url, std::int64_t timeout, String tls = "system");
-NetTask<HttpResponse> http_post(String url, String body, String content_type, std::int64_t timeout,
-                                String tls = "system");
-NetTask<HttpResponse> http_request(String method, String url, HashMap<String, String> headers,
-                                   String body, std::int64_t timeout, String tls = "system",
-                                   std::int64_t redirects = 10);
+/// The settings of a client's request.
+struct HttpClientOptions {
+    /// Additional headers. They replace the default `host` and `user-agent`.
+    HashMap<String, String> headers = {};
+    /// The time limit for the whole exchange, or for each step of an `HttpCall`.
+    Duration timeout = seconds(30);
+    /// A folder of certificates, or `system` for the system's authorities. Only https uses it.
+    String tls = "system";
+    /// How many redirects are followed. With 0, a redirect is returned as the response.
+    std::int64_t redirects = 10;
+};
+
+/// Sends a request and returns the whole response, whatever its status is. Connections are reused,
+/// and credentials are not passed on when a redirect leads to another origin.
+/// Fails with `BadUrl` if the URL, the method or a header is invalid, with `Unreachable` or
+/// `Timeout`, and with `Failed` for other reasons, such as a body of more than 256 MiB.
+NetTask<HttpResponse> http_request(String method, String url, String body,
+                                   HttpClientOptions options = {});
+/// Sends a GET request; see `http_request`.
+NetTask<HttpResponse> http_get(String url, HttpClientOptions options = {});
+/// Sends a POST request; see `http_request`.
+NetTask<HttpResponse> http_post(String url, String body, String content_type,
+                                HttpClientOptions options = {});
 
 // A request whose body and answer go in parts; a handle. One uses it at a time, in this order.
 class HttpCall {
@@ -235,15 +275,36 @@ public:
 private:
     std::shared_ptr<detail::ClientExchange> exchange_;
 };
-// `timeout` is for each step. It follows no redirect.
-NetTask<HttpCall> http_open(String method, String url, HashMap<String, String> headers,
-                            std::int64_t timeout, String tls);
+/// Connects for a request whose body and response are streamed. It never follows redirects, and
+/// fails like `http_request`.
+NetTask<HttpCall> http_open(String method, String url, HttpClientOptions options = {});
 
-// A WebSocket to ws://… or wss://….
-NetTask<NetSocket> http_connect(String url, NetAccept accept, List<String> protocols,
-                                HashMap<String, String> headers, bool compress, String tls,
-                                NetSlow slow, std::int64_t outbox, std::int64_t max_message,
-                                std::int64_t idle, std::int64_t timeout);
+/// The settings of `http_connect`.
+struct HttpConnectOptions {
+    /// The subprotocols that the client offers.
+    List<String> protocols = {};
+    /// Additional headers of the handshake request.
+    HashMap<String, String> headers = {};
+    /// Whether the client offers permessage-deflate (RFC 7692).
+    bool compress = false;
+    /// A folder of certificates, or `system` for the system's authorities. Only wss uses it.
+    String tls = "system";
+    /// What `NetSocket::send` does when the send queue is full.
+    NetSlow slow = NetSlow::close;
+    /// The capacity of the socket's send queue, in bytes.
+    std::int64_t outbox = default_outbox;
+    /// A received message with more bytes than this closes the socket.
+    std::int64_t max_message = default_max_message;
+    /// The socket is closed after receiving nothing for this long, and sends a ping after half of
+    /// this time. Zero turns both off.
+    Duration idle = seconds(60);
+    /// The time limit for connecting and for the handshake.
+    Duration timeout = seconds(30);
+};
+
+/// Opens a WebSocket (RFC 6455) to a `ws://` or `wss://` URL, and calls `accept` to get its owner.
+/// Fails like `http_request`, and with `Failed` if the handshake or `accept` fails.
+NetTask<NetSocket> http_connect(String url, NetAccept accept, HttpConnectOptions options = {});
 
 HttpResponse http_response(std::int64_t status, String const& body, String const& content_type);
 
@@ -251,5 +312,33 @@ template <class T> HttpResponse http_json(T const& value, std::int64_t status)
 {
     return http_response(status, json_stringify(value), "application/json");
 }
+
+/// Used by generated code. These functions have the parameters of the functions in Janus's `http`,
+/// and pass them on as options.
+namespace http_prelude {
+
+NetTask<HttpServer> listen(std::int64_t port, String address, std::int64_t max_head,
+                           std::int64_t max_body, std::int64_t timeout_ms, String tls,
+                           std::int64_t max_connections);
+NetTask<> serve(std::int64_t port, HttpHandler handler, std::int64_t max_head,
+                std::int64_t max_body, std::int64_t timeout_ms, String tls,
+                std::int64_t max_connections, Handling handling = {});
+NetTask<HttpResponse> request(String method, String url, HashMap<String, String> headers,
+                              String body, std::int64_t timeout_ms, String tls,
+                              std::int64_t redirects);
+NetTask<HttpResponse> get(String url, std::int64_t timeout_ms, String tls);
+NetTask<HttpResponse> post(String url, String body, String content_type, std::int64_t timeout_ms,
+                           String tls);
+NetTask<HttpCall> open(String method, String url, HashMap<String, String> headers,
+                       std::int64_t timeout_ms, String tls);
+HttpResponse websocket(HttpRequest const& request, NetAccept accept, List<String> const& protocols,
+                       List<String> const& origins, bool compress, NetSlow slow,
+                       std::int64_t outbox, std::int64_t max_message, std::int64_t idle_ms);
+NetTask<NetSocket> connect(String url, NetAccept accept, List<String> protocols,
+                           HashMap<String, String> headers, bool compress, String tls, NetSlow slow,
+                           std::int64_t outbox, std::int64_t max_message, std::int64_t idle_ms,
+                           std::int64_t timeout_ms);
+
+} // namespace http_prelude
 
 } // namespace janus

@@ -15,6 +15,7 @@
 #include <janus/result.hpp>
 #include <janus/task.hpp>
 #include <janus/values/function.hpp>
+#include <janus/values/time_values.hpp>
 #include <janus/values/variant.hpp>
 
 namespace janus {
@@ -205,23 +206,78 @@ private:
     std::shared_ptr<detail::Acceptor> acceptor_;
 };
 
+/// The default capacity of a socket's send queue, in bytes.
 inline constexpr std::int64_t default_outbox = 256 * 1024;
+/// The default size limit of a received message, in bytes.
 inline constexpr std::int64_t default_max_message = 1024 * 1024;
+/// The default limit of open connections on one port.
 inline constexpr std::int64_t default_max_connections = 50'000;
 
-// `accept` takes turns with the caller. Port 0 is any free one, an `idle` of 0 no limit.
-NetTask<NetListener> net_listen(std::int64_t port, NetAccept accept, NetFraming framing = {},
-                                String address = "::", String tls = {}, NetSlow slow = {},
-                                std::int64_t outbox = default_outbox,
-                                std::int64_t max_message = default_max_message,
-                                std::int64_t idle = 0, bool half_open = false,
-                                std::int64_t max_connections = default_max_connections);
+/// The settings of `net_listen`.
+struct NetListenOptions {
+    /// How the byte stream is divided into messages.
+    NetFraming framing = {};
+    /// The local address to listen on. `::` means all addresses.
+    String address = "::";
+    /// The folder with the server's certificate and key, or empty for plain TCP.
+    String tls = {};
+    /// What `NetSocket::send` does when the send queue is full.
+    NetSlow slow = NetSlow::close;
+    /// The capacity of each socket's send queue, in bytes.
+    std::int64_t outbox = default_outbox;
+    /// A received message with more bytes than this closes the socket.
+    std::int64_t max_message = default_max_message;
+    /// A socket is closed after receiving nothing for this long. Zero means no limit.
+    Duration idle = {};
+    /// Whether a socket stays open for sending after the peer has finished sending.
+    bool half_open = false;
+    /// At this limit idle connections are evicted. If none is idle, new connections are refused.
+    std::int64_t max_connections = default_max_connections;
+};
+
+/// The settings of `net_connect`.
+struct NetConnectOptions {
+    /// How the byte stream is divided into messages.
+    NetFraming framing = {};
+    /// A folder of certificates, `system` for the system's authorities, or empty for plain TCP.
+    String tls = {};
+    /// What `NetSocket::send` does when the send queue is full.
+    NetSlow slow = NetSlow::close;
+    /// The capacity of the socket's send queue, in bytes.
+    std::int64_t outbox = default_outbox;
+    /// A received message with more bytes than this closes the socket.
+    std::int64_t max_message = default_max_message;
+    /// The socket is closed after receiving nothing for this long. Zero means no limit.
+    Duration idle = {};
+    /// Whether the socket stays open for sending after the peer has finished sending.
+    bool half_open = false;
+    /// The time limit for connecting, including the TLS handshake.
+    Duration timeout = seconds(30);
+};
+
+/// Starts to listen on a TCP port, and calls `accept` for each connection. Port 0 selects a free
+/// port. `accept` runs on the caller's strand, so it may share variables with the caller.
+/// Fails with `AddressInUse`, with `BadUrl` if the port is out of range, and with `Failed` if the
+/// address, the certificates or the framing cannot be used.
+NetTask<NetListener> net_listen(std::int64_t port, NetAccept accept, NetListenOptions options = {});
+/// Opens a TCP connection, and calls `accept` to get the owner of its socket.
+/// Fails with `Unreachable` or `Timeout`, with `BadUrl` if the host or port is invalid, and with
+/// `Failed` if TLS or `accept` fails.
 NetTask<NetSocket> net_connect(String host, std::int64_t port, NetAccept accept,
-                               NetFraming framing = {}, String tls = {}, NetSlow slow = {},
-                               std::int64_t outbox = default_outbox,
-                               std::int64_t max_message = default_max_message,
-                               std::int64_t idle = 0, bool half_open = false,
-                               std::int64_t timeout = 30'000);
+                               NetConnectOptions options = {});
+
+/// Used by generated code. These functions have the parameters of Janus's `net.listen` and
+/// `net.connect`, and pass them on as options.
+namespace net_prelude {
+
+NetTask<NetListener> listen(std::int64_t port, NetAccept accept, NetFraming framing, String address,
+                            String tls, NetSlow slow, std::int64_t outbox, std::int64_t max_message,
+                            std::int64_t idle_ms, bool half_open, std::int64_t max_connections);
+NetTask<NetSocket> connect(String host, std::int64_t port, NetAccept accept, NetFraming framing,
+                           String tls, NetSlow slow, std::int64_t outbox, std::int64_t max_message,
+                           std::int64_t idle_ms, bool half_open, std::int64_t timeout_ms);
+
+} // namespace net_prelude
 
 } // namespace janus
 

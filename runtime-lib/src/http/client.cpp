@@ -124,28 +124,56 @@ Task<Option<String>> next_part(ClientExchange& exchange)
 
 } // namespace detail
 
-NetTask<HttpResponse> http_request(String method, String url, HashMap<String, String> headers,
-                                   String body, std::int64_t timeout, String tls,
-                                   std::int64_t redirects)
+NetTask<HttpResponse> http_request(String method, String url, String body,
+                                   HttpClientOptions options)
 {
-    return detail::as_result(detail::fetch({method, url, headers, body, tls}, timeout, redirects));
+    return detail::as_result(detail::fetch({method, url, options.headers, body, options.tls},
+                                           options.timeout.millis(), options.redirects));
 }
 
-NetTask<HttpResponse> http_get(String url, std::int64_t timeout, String tls)
+NetTask<HttpResponse> http_get(String url, HttpClientOptions options)
 {
-    return http_request("GET", url, {}, {}, timeout, tls);
+    return http_request("GET", url, {}, std::move(options));
 }
 
-NetTask<HttpResponse> http_post(String url, String body, String content_type, std::int64_t timeout,
-                                String tls)
+NetTask<HttpResponse> http_post(String url, String body, String content_type,
+                                HttpClientOptions options)
 {
-    return http_request("POST", url, {{"content-type", content_type}}, body, timeout, tls);
+    options.headers.set("content-type", content_type);
+    return http_request("POST", url, body, std::move(options));
 }
 
-NetTask<HttpCall> http_open(String method, String url, HashMap<String, String> headers,
-                            std::int64_t timeout, String tls)
+NetTask<HttpCall> http_open(String method, String url, HttpClientOptions options)
 {
-    return detail::as_result(detail::open_call({method, url, headers, {}, tls}, timeout));
+    return detail::as_result(detail::open_call({method, url, options.headers, {}, options.tls},
+                                               options.timeout.millis()));
+}
+
+NetTask<HttpResponse> http_prelude::request(String method, String url,
+                                            HashMap<String, String> headers, String body,
+                                            std::int64_t timeout_ms, String tls,
+                                            std::int64_t redirects)
+{
+    return http_request(method, url, body,
+                        {headers, detail::clamped_milliseconds(timeout_ms), tls, redirects});
+}
+
+NetTask<HttpResponse> http_prelude::get(String url, std::int64_t timeout_ms, String tls)
+{
+    return http_get(url, {.timeout = detail::clamped_milliseconds(timeout_ms), .tls = tls});
+}
+
+NetTask<HttpResponse> http_prelude::post(String url, String body, String content_type,
+                                         std::int64_t timeout_ms, String tls)
+{
+    return http_post(url, body, content_type,
+                     {.timeout = detail::clamped_milliseconds(timeout_ms), .tls = tls});
+}
+
+NetTask<HttpCall> http_prelude::open(String method, String url, HashMap<String, String> headers,
+                                     std::int64_t timeout_ms, String tls)
+{
+    return http_open(method, url, {headers, detail::clamped_milliseconds(timeout_ms), tls});
 }
 
 NetTask<> HttpCall::write(String const& part) const

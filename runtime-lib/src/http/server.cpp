@@ -107,19 +107,16 @@ NetTask<> HttpServer::serve(HttpHandler handler, Handling handling) const
     return detail::as_result(serve_all(state_, std::move(handler), handling));
 }
 
-NetTask<HttpServer> http_listen(std::int64_t port, String address, std::int64_t max_head,
-                                std::int64_t max_body, std::int64_t timeout, String tls,
-                                std::int64_t max_connections)
+NetTask<HttpServer> http_listen(std::int64_t port, String address, HttpServerOptions options)
 {
     return detail::as_result(
-        open_server(port, address, tls, max_connections, {max_head, max_body, timeout}));
+        open_server(port, address, options.tls, options.max_connections, options.limits));
 }
 
-NetTask<> http_serve(std::int64_t port, HttpHandler handler, std::int64_t max_head,
-                     std::int64_t max_body, std::int64_t timeout, String tls,
-                     std::int64_t max_connections, Handling handling)
+NetTask<> http_serve(std::int64_t port, HttpHandler handler, HttpServerOptions options,
+                     Handling handling)
 {
-    auto listening = http_listen(port, "::", max_head, max_body, timeout, tls, max_connections);
+    auto listening = http_listen(port, "::", options);
     Result<HttpServer, NetError> server = co_await listening;
     if (server.is_error()) {
         co_return std::move(server).failure();
@@ -127,6 +124,23 @@ NetTask<> http_serve(std::int64_t port, HttpHandler handler, std::int64_t max_he
     auto serving = server->serve(handler, handling);
     Result<void, NetError> done = co_await serving;
     co_return done;
+}
+
+NetTask<HttpServer> http_prelude::listen(std::int64_t port, String address, std::int64_t max_head,
+                                         std::int64_t max_body, std::int64_t timeout_ms, String tls,
+                                         std::int64_t max_connections)
+{
+    HttpLimits const limits{max_head, max_body, detail::clamped_milliseconds(timeout_ms)};
+    return http_listen(port, std::move(address), {limits, std::move(tls), max_connections});
+}
+
+NetTask<> http_prelude::serve(std::int64_t port, HttpHandler handler, std::int64_t max_head,
+                              std::int64_t max_body, std::int64_t timeout_ms, String tls,
+                              std::int64_t max_connections, Handling handling)
+{
+    HttpLimits const limits{max_head, max_body, detail::clamped_milliseconds(timeout_ms)};
+    return http_serve(port, std::move(handler), {limits, std::move(tls), max_connections},
+                      handling);
 }
 
 } // namespace janus

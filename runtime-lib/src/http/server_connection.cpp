@@ -121,7 +121,7 @@ private:
         }
         end_tasks(*current_cell().cold_state);
         if (connection_ != nullptr && connection_->stream().unsent() != 0) {
-            auto sending = connection_->sent(server_.limits.timeout);
+            auto sending = connection_->sent(server_.limits.timeout.millis());
             co_await sending;
         }
     }
@@ -167,7 +167,7 @@ private:
             }
             if (reader.body.size() >= renew_at_size) {
                 renew_at_size = reader.body.size() + Connection::chunk_size;
-                deadline = deadline_in(server_.limits.timeout);
+                deadline = deadline_in(server_.limits.timeout.millis());
             }
             if (reader.is_header_done()) {
                 connection_->idle_since =
@@ -271,7 +271,7 @@ private:
     Task<> send_body(HttpResponse response)
     {
         auto const writer =
-            std::make_shared<BodyWriter>(connection_, is_chunked_, server_.limits.timeout);
+            std::make_shared<BodyWriter>(connection_, is_chunked_, server_.limits.timeout.millis());
         try {
             if (response.streamed_body == nullptr) {
                 auto writing = BodyWriter::write(writer, response.body);

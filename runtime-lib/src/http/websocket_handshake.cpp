@@ -156,28 +156,32 @@ Task<NetSocket> dial_websocket(WebSocketCall call, NetAccept accept, std::int64_
 } // namespace detail
 
 HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
-                            List<String> const& protocols, List<String> const& origins,
-                            bool compress, NetSlow slow, std::int64_t outbox,
-                            std::int64_t max_message, std::int64_t idle)
+                            HttpWebSocketOptions const& options)
 {
-    if (Option<HttpResponse> const refused = detail::handshake_rejection(request, origins)) {
+    if (Option<HttpResponse> const refused =
+            detail::handshake_rejection(request, options.origins)) {
         return *refused;
     }
     HttpResponse made{101, {{"connection", "Upgrade"}, {"upgrade", "websocket"}}, {}};
     made.headers.set("sec-websocket-accept",
                      detail::websocket_accept_key(*request.header("sec-websocket-key")));
-    detail::SocketSettings settings{
-        .slow = slow, .outbox = outbox, .idle = idle, .ping = idle / 2, .was_accepted = true};
+    std::int64_t const idle_ms = options.idle.millis();
+    detail::SocketSettings settings{.slow = options.slow,
+                                    .outbox = options.outbox,
+                                    .idle = idle_ms,
+                                    .ping = idle_ms / 2,
+                                    .was_accepted = true};
     String const wanted = request.header("sec-websocket-protocol").unwrap_or("");
-    for (String const& protocol : protocols) {
+    for (String const& protocol : options.protocols) {
         if (std::ranges::count(detail::list_elements(wanted), protocol.view()) != 0) {
             made.headers.set("sec-websocket-protocol", settings.protocol = protocol);
             break;
         }
     }
-    String const offers = compress ? request.header("sec-websocket-extensions").unwrap_or("") : "";
+    String const offers =
+        options.compress ? request.header("sec-websocket-extensions").unwrap_or("") : "";
     std::optional<std::string> const extension = detail::accept_deflate_offer(offers);
-    detail::WebSocketParameters const parameters{false, extension.has_value(), max_message};
+    detail::WebSocketParameters const parameters{false, extension.has_value(), options.max_message};
     if (parameters.compresses) {
         made.headers.set("sec-websocket-extensions", *extension);
     }
@@ -188,18 +192,50 @@ HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
     return made;
 }
 
-NetTask<NetSocket> http_connect(String url, NetAccept accept, List<String> protocols,
-                                HashMap<String, String> headers, bool compress, String tls,
-                                NetSlow slow, std::int64_t outbox, std::int64_t max_message,
-                                std::int64_t idle, std::int64_t timeout)
+NetTask<NetSocket> http_connect(String url, NetAccept accept, HttpConnectOptions options)
 {
-    return detail::as_result(detail::dial_websocket({url,
-                                                     headers,
-                                                     protocols,
-                                                     tls,
-                                                     {true, compress, max_message},
-                                                     {slow, outbox, idle, idle / 2}},
-                                                    std::move(accept), timeout));
+    std::int64_t const idle_ms = options.idle.millis();
+    detail::WebSocketCall call{url,
+                               options.headers,
+                               options.protocols,
+                               options.tls,
+                               {true, options.compress, options.max_message},
+                               {options.slow, options.outbox, idle_ms, idle_ms / 2}};
+    return detail::as_result(
+        detail::dial_websocket(std::move(call), std::move(accept), options.timeout.millis()));
+}
+
+HttpResponse http_prelude::websocket(HttpRequest const& request, NetAccept accept,
+                                     List<String> const& protocols, List<String> const& origins,
+                                     bool compress, NetSlow slow, std::int64_t outbox,
+                                     std::int64_t max_message, std::int64_t idle_ms)
+{
+    return http_websocket(request, std::move(accept),
+                          {.protocols = protocols,
+                           .origins = origins,
+                           .compress = compress,
+                           .slow = slow,
+                           .outbox = outbox,
+                           .max_message = max_message,
+                           .idle = detail::clamped_milliseconds(idle_ms)});
+}
+
+NetTask<NetSocket> http_prelude::connect(String url, NetAccept accept, List<String> protocols,
+                                         HashMap<String, String> headers, bool compress, String tls,
+                                         NetSlow slow, std::int64_t outbox,
+                                         std::int64_t max_message, std::int64_t idle_ms,
+                                         std::int64_t timeout_ms)
+{
+    return http_connect(std::move(url), std::move(accept),
+                        {.protocols = std::move(protocols),
+                         .headers = std::move(headers),
+                         .compress = compress,
+                         .tls = std::move(tls),
+                         .slow = slow,
+                         .outbox = outbox,
+                         .max_message = max_message,
+                         .idle = detail::clamped_milliseconds(idle_ms),
+                         .timeout = detail::clamped_milliseconds(timeout_ms)});
 }
 
 } // namespace janus

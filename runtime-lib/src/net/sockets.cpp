@@ -196,33 +196,67 @@ String NetListener::to_text() const
     return "Listener(" + std::to_string(port()) + ")";
 }
 
-NetTask<NetListener> net_listen(std::int64_t port, NetAccept accept, NetFraming framing,
-                                String address, String tls, NetSlow slow, std::int64_t outbox,
-                                std::int64_t max_message, std::int64_t idle, bool half_open,
-                                std::int64_t max_connections)
+NetTask<NetListener> net_listen(std::int64_t port, NetAccept accept, NetListenOptions options)
 {
     return detail::as_result(detail::listen_with([=] {
-        return new detail::Listening{detail::Acceptor::open(port, address, tls, max_connections),
-                                     accept,
-                                     framing,
-                                     max_message,
-                                     {.slow = slow,
-                                      .outbox = outbox,
-                                      .idle = idle,
-                                      .half_open = half_open,
-                                      .was_accepted = true}};
+        return new detail::Listening{
+            detail::Acceptor::open(port, options.address, options.tls, options.max_connections),
+            accept,
+            options.framing,
+            options.max_message,
+            {.slow = options.slow,
+             .outbox = options.outbox,
+             .idle = options.idle.millis(),
+             .half_open = options.half_open,
+             .was_accepted = true}};
     }));
 }
 
-NetTask<NetSocket> net_connect(String host, std::int64_t port, NetAccept accept, NetFraming framing,
-                               String tls, NetSlow slow, std::int64_t outbox,
-                               std::int64_t max_message, std::int64_t idle, bool half_open,
-                               std::int64_t timeout)
+NetTask<NetSocket> net_connect(String host, std::int64_t port, NetAccept accept,
+                               NetConnectOptions options)
 {
-    return detail::as_result(
-        detail::connect_to({host.to_std(), port, tls.to_std()}, framing, max_message,
-                           {.slow = slow, .outbox = outbox, .idle = idle, .half_open = half_open},
-                           std::move(accept), timeout));
+    detail::SocketSettings const settings{.slow = options.slow,
+                                          .outbox = options.outbox,
+                                          .idle = options.idle.millis(),
+                                          .half_open = options.half_open};
+    return detail::as_result(detail::connect_to({host.to_std(), port, options.tls.to_std()},
+                                                options.framing, options.max_message, settings,
+                                                std::move(accept), options.timeout.millis()));
+}
+
+NetTask<NetListener> net_prelude::listen(std::int64_t port, NetAccept accept, NetFraming framing,
+                                         String address, String tls, NetSlow slow,
+                                         std::int64_t outbox, std::int64_t max_message,
+                                         std::int64_t idle_ms, bool half_open,
+                                         std::int64_t max_connections)
+{
+    return net_listen(port, std::move(accept),
+                      {.framing = framing,
+                       .address = std::move(address),
+                       .tls = std::move(tls),
+                       .slow = slow,
+                       .outbox = outbox,
+                       .max_message = max_message,
+                       .idle = detail::clamped_milliseconds(idle_ms),
+                       .half_open = half_open,
+                       .max_connections = max_connections});
+}
+
+NetTask<NetSocket> net_prelude::connect(String host, std::int64_t port, NetAccept accept,
+                                        NetFraming framing, String tls, NetSlow slow,
+                                        std::int64_t outbox, std::int64_t max_message,
+                                        std::int64_t idle_ms, bool half_open,
+                                        std::int64_t timeout_ms)
+{
+    return net_connect(std::move(host), port, std::move(accept),
+                       {.framing = framing,
+                        .tls = std::move(tls),
+                        .slow = slow,
+                        .outbox = outbox,
+                        .max_message = max_message,
+                        .idle = detail::clamped_milliseconds(idle_ms),
+                        .half_open = half_open,
+                        .timeout = detail::clamped_milliseconds(timeout_ms)});
 }
 
 } // namespace janus

@@ -15,10 +15,15 @@ namespace janus::detail {
 using Deadline = std::int64_t;
 inline constexpr Deadline no_deadline = TimerWheel::never;
 
-inline Deadline deadline_in(std::int64_t time)
+// Converts any number of milliseconds without overflow. The upper limit is about 35 years.
+inline Duration clamped_milliseconds(std::int64_t count)
 {
-    return current_cell().runtime->instant_after(
-        milliseconds(std::clamp<std::int64_t>(time, 0, 1LL << 40)));
+    return milliseconds(std::clamp<std::int64_t>(count, 0, 1LL << 40));
+}
+
+inline Deadline deadline_in(std::int64_t time_ms)
+{
+    return current_cell().runtime->instant_after(clamped_milliseconds(time_ms));
 }
 
 // Awaited, it gives false at the deadline, and throws Cancelled. Who makes `holds` true wakes the

@@ -87,8 +87,8 @@ public:
     Result<std::int64_t, NetError> listen(std::string const& host, std::int64_t port)
     {
         Result<HttpServer, NetError> const server = run_on(node_.runtime(), [&] {
-            return http_listen(port, host, admin_limits.max_head, admin_limits.max_body,
-                               admin_limits.timeout, {}, max_admin_connections);
+            return http_listen(port, host,
+                               {.limits = admin_limits, .max_connections = max_admin_connections});
         });
         if (server.is_error()) {
             return server.error();

@@ -34,7 +34,7 @@ janus::Task<HttpResponse> greet(HttpRequest request)
 janus::Task<Result<HttpResponse, HttpError>> ask(janus::HttpServer server, janus::String path)
 {
     janus::String const url = "http://127.0.0.1:" + std::to_string(server.port()) + path.to_std();
-    auto asking = janus::http_get(url, 10'000);
+    auto asking = janus::http_get(url, {.timeout = janus::seconds(10)});
     Result<HttpResponse, HttpError> answer = co_await asking;
     server.stop();
     co_return answer;
@@ -107,7 +107,7 @@ TEST_CASE("a request that could smuggle headers is refused", "[http]")
     janus::ActorSystem system(in_memory());
     auto const with = [&](janus::String url, janus::String name, janus::String value) {
         return system.run([=] {
-            return janus::http_request("GET", url, {{name, value}}, "", 1'000);
+            return janus::http_get(url, {.headers = {{name, value}}, .timeout = janus::seconds(1)});
         });
     };
     janus::String const good = "http://127.0.0.1:1/";
@@ -121,7 +121,8 @@ TEST_CASE("a request that could smuggle headers is refused", "[http]")
 TEST_CASE("a virtual clock alone has no network", "[http]")
 {
     virtual_world::World world;
-    auto const answer = world.run([] { return janus::http_get("http://127.0.0.1:1/", 1'000); });
+    auto const answer = world.run(
+        [] { return janus::http_get("http://127.0.0.1:1/", {.timeout = janus::seconds(1)}); });
     REQUIRE(answer.is_error());
     CHECK(janus::error_name(answer.error()) == "not_simulable");
 }

@@ -37,9 +37,13 @@ janus::Task<janus::HttpResponse> tell_size(janus::HttpRequest request)
 class Server {
 public:
     explicit Server(std::int64_t timeout = 30'000)
-        : server_(
-              system_.run([=] { return janus::http_listen(0, "127.0.0.1", 500, 100'000, timeout); })
-                  .unwrap()),
+        : server_(system_
+                      .run([=] {
+                          return janus::http_listen(
+                              0, "127.0.0.1",
+                              {.limits = {500, 100'000, janus::milliseconds(timeout)}});
+                      })
+                      .unwrap()),
           thread_([this] {
               static_cast<void>(
                   system_.run([this] { return server_.serve(janus::HttpHandler(&tell_size)); }));
@@ -112,8 +116,9 @@ std::string answer_by(std::string const& answer, janus::String const& method)
     janus::ActorSystem system(without_store());
     std::string const url =
         "http://127.0.0.1:" + std::to_string(acceptor.local_endpoint().port()) + "/";
-    auto const got =
-        system.run([&] { return janus::http_request(method, janus::String(url), {}, "", 10'000); });
+    auto const got = system.run([&] {
+        return janus::http_request(method, janus::String(url), "", {.timeout = janus::seconds(10)});
+    });
     server.join();
     return got.is_ok() ? std::to_string(got->status) + " " + got->body.to_std()
                        : janus::error_name(got.error()).to_std();

@@ -24,7 +24,11 @@ public:
     // Blocks the calling thread.
     janus::HttpResponse request(char const* method, char const* path)
     {
-        return client_.run([&] { return janus::http_request(method, url_ + path, {}, "", 60'000); })
+        return client_
+            .run([&] {
+                return janus::http_request(method, url_ + path, "",
+                                           {.timeout = janus::seconds(60)});
+            })
             .unwrap();
     }
 

@@ -54,7 +54,9 @@ TEST_CASE("each node has its own variables and arguments and level of the log", 
 
 TEST_CASE("each node has its own network thread, which its servers may outlive", "[node]")
 {
-    auto const listen = [] { return janus::http_listen(0, "127.0.0.1", 1'000, 1'000, 1'000); };
+    auto const listen = [] {
+        return janus::http_listen(0, "127.0.0.1", {.limits = {1'000, 1'000, janus::seconds(1)}});
+    };
     Node one("a", janus::LogLevel::info);
     janus::HttpServer kept;
     {

@@ -108,7 +108,7 @@ void SharedVariables::find_globals()
 
 void SharedVariables::record_call(Call& call)
 {
-    if (call.function->cpp_name == "janus::http_serve" ||
+    if (call.function->cpp_name == "janus::http_prelude::serve" ||
         is_runtime_method(*call.function, "HttpServer", "serve"))
         servers_.push_back(&call);
     for (std::size_t at = 0; at < call.arguments.size(); ++at)

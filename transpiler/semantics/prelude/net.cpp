@@ -43,11 +43,11 @@ struct NetListener {
 @waits extern func net.listen(port: i64, accept: NetAccept, framing: NetFraming = .lines,
     address: String = "::", tls: String = "", slow: NetSlow = .close, outbox: i64 = 262144,
     max_message: i64 = 1048576, idle: i64 = 0, half_open: bool = false,
-    max_connections: i64 = 50000) -> NetListener ! NetError = "janus::net_listen"
+    max_connections: i64 = 50000) -> NetListener ! NetError = "janus::net_prelude::listen"
 @waits extern func net.connect(host: String, port: i64, accept: NetAccept,
     framing: NetFraming = .lines, tls: String = "", slow: NetSlow = .close, outbox: i64 = 262144,
     max_message: i64 = 1048576, idle: i64 = 0, half_open: bool = false,
-    timeout: i64 = 30000) -> NetSocket ! NetError = "janus::net_connect"
+    timeout: i64 = 30000) -> NetSocket ! NetError = "janus::net_prelude::connect"
 )JANUS";
 }
 
@@ -116,26 +116,27 @@ std::string_view prelude_http()
 {
     return R"JANUS(
 @waits extern func http.get(url: String, timeout: i64 = 30000,
-    tls: String = "system") -> HttpResponse ! NetError = "janus::http_get"
+    tls: String = "system") -> HttpResponse ! NetError = "janus::http_prelude::get"
 @waits extern func http.post(url: String, body: String,
     content_type: String = "text/plain; charset=utf-8", timeout: i64 = 30000,
-    tls: String = "system") -> HttpResponse ! NetError = "janus::http_post"
+    tls: String = "system") -> HttpResponse ! NetError = "janus::http_prelude::post"
 @waits extern func http.request(method: String, url: String, headers: HashMap[String, String] = {},
     body: String = "", timeout: i64 = 30000, tls: String = "system",
-    redirects: i64 = 10) -> HttpResponse ! NetError = "janus::http_request"
+    redirects: i64 = 10) -> HttpResponse ! NetError = "janus::http_prelude::request"
 @waits extern func http.open(method: String, url: String, headers: HashMap[String, String] = {},
-    timeout: i64 = 30000, tls: String = "system") -> HttpCall ! NetError = "janus::http_open"
+    timeout: i64 = 30000,
+    tls: String = "system") -> HttpCall ! NetError = "janus::http_prelude::open"
 @waits extern func http.connect(url: String, accept: NetAccept, protocols: [String] = [],
     headers: HashMap[String, String] = {}, compress: bool = false, tls: String = "system",
     slow: NetSlow = .close, outbox: i64 = 262144, max_message: i64 = 1048576, idle: i64 = 60000,
-    timeout: i64 = 30000) -> NetSocket ! NetError = "janus::http_connect"
+    timeout: i64 = 30000) -> NetSocket ! NetError = "janus::http_prelude::connect"
 
 @waits extern func http.listen(port: i64, address: String = "127.0.0.1", max_head: i64 = 8192,
     max_body: i64 = 16777216, timeout: i64 = 30000, tls: String = "",
-    max_connections: i64 = 50000) -> HttpServer ! NetError = "janus::http_listen"
+    max_connections: i64 = 50000) -> HttpServer ! NetError = "janus::http_prelude::listen"
 @waits extern func http.serve(port: i64, handler: async fn(HttpRequest) -> !HttpResponse,
     max_head: i64 = 8192, max_body: i64 = 16777216, timeout: i64 = 30000, tls: String = "",
-    max_connections: i64 = 50000) -> void ! NetError = "janus::http_serve"
+    max_connections: i64 = 50000) -> void ! NetError = "janus::http_prelude::serve"
 
 extern func http.response(status: i64, body: String = "",
     content_type: String = "text/plain; charset=utf-8") -> HttpResponse = "janus::http_response"
@@ -151,7 +152,8 @@ extern func http.events(accept: NetAccept, slow: NetSlow = .close,
     outbox: i64 = 262144) -> HttpResponse = "janus::http_events"
 extern func http.websocket(request: HttpRequest, accept: NetAccept, protocols: [String] = [],
     origins: [String] = [], compress: bool = false, slow: NetSlow = .close, outbox: i64 = 262144,
-    max_message: i64 = 1048576, idle: i64 = 60000) -> HttpResponse = "janus::http_websocket"
+    max_message: i64 = 1048576,
+    idle: i64 = 60000) -> HttpResponse = "janus::http_prelude::websocket"
 )JANUS";
 }
 
