@@ -3,6 +3,8 @@
 #include <boost/algorithm/hex.hpp>
 #include <openssl/evp.h>
 
+#include <fmt/format.h>
+
 #include <janus/encoding.hpp>
 
 namespace janus {
@@ -18,7 +20,7 @@ Option<DecodeError> check_digits(std::string_view text, std::string_view alphabe
         return none;
     }
     return DecodeError{
-        DecodeError::Invalid{"byte " + std::to_string(std::min(at, text.size())),
+        DecodeError::Invalid{fmt::format("byte {}", std::min(at, text.size())),
                              at == text.npos ? name + " ends too early" : String("not ") + name}};
 }
 

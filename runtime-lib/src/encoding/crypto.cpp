@@ -29,7 +29,7 @@ String uuid_of(Bytes bytes, unsigned version)
 void check_openssl(bool has_worked)
 {
     if (!has_worked) {
-        panic("", "OpenSSL does not work; see to its configuration", {});
+        panic("", "an OpenSSL call failed; check the OpenSSL configuration", {});
     }
 }
 

@@ -4,6 +4,8 @@
 #include <string>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/detail/seams/file_system.hpp>
 #include <janus/detail/task/spawn_blocking.hpp>
@@ -57,8 +59,8 @@ IoTask<File> open_file(String path, String mode)
         spawn_blocking([&files = file_system(), path = path.to_std(), mode = mode.to_std()] {
             bool const known = mode == "r" || mode == "w" || mode == "a";
             return known ? File::open(files, path, mode)
-                         : Result<File, IoError>(
-                               IoError{IoError::Other{String("unknown mode \"" + mode + "\"")}});
+                         : Result<File, IoError>(IoError{
+                               IoError::Other{String(fmt::format("unknown mode \"{}\"", mode))}});
         });
     Result<File, IoError> opened = co_await work;
     co_return opened;

@@ -1,5 +1,7 @@
 // Requests of ours: whole ones, which follow redirects, and those in parts.
 
+#include <fmt/format.h>
+
 #include "http/client_exchange.hpp"
 
 namespace janus {
@@ -63,7 +65,7 @@ Task<HttpResponse> exchange_whole(ClientExchange& exchange, String body, bool ma
         }
         response.body += part;
     }
-    fail_because("the answer has more than 256 MiB; read it in parts, with http.open");
+    fail_because("the response is larger than 256 MiB; use http.open to read it in parts");
 }
 
 Task<HttpResponse> fetch(WholeRequest request, std::int64_t timeout, std::int64_t redirects)
@@ -87,7 +89,7 @@ Task<HttpResponse> fetch(WholeRequest request, std::int64_t timeout, std::int64_
             may_reuse = false;
         }
     }
-    fail_because("more than " + std::to_string(redirects) + " redirects");
+    fail_because(fmt::format("more than {} redirects", redirects));
 }
 
 Task<HttpCall> open_call(WholeRequest request, std::int64_t timeout)

@@ -47,7 +47,7 @@ Task<> ClientExchange::connect(bool may_reuse)
 Task<> ClientExchange::write(String part, bool is_last)
 {
     if (std::exchange(is_written_, is_written_ || is_last)) {
-        fail_because("the request has been sent");
+        fail_because("the request has already been sent");
     }
     auto storing = wait_for_earlier_commits();
     co_await storing;
@@ -92,7 +92,7 @@ Task<> ClientExchange::receive()
     try {
         reader_->read_end();
     } catch (BadMessage const&) {
-        fail_because("the server has hung up before the end of its answer");
+        fail_because("the server closed the connection before the end of its response");
     }
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "http/authority.hpp"
 
 namespace janus::detail {
@@ -93,14 +95,13 @@ template <bool is_request> void MessageReader<is_request>::check(Code const& err
         return;
     }
     if (error == bh::error::header_limit) {
-        throw BadMessage{431,
-                         "the head has more than " + std::to_string(limits_.max_head) + " bytes"};
+        throw BadMessage{431, fmt::format("the head has more than {} bytes", limits_.max_head)};
     }
     if (error == bh::error::body_limit) {
-        throw BadMessage{413,
-                         "the body has more than " + std::to_string(limits_.max_body) + " bytes"};
+        throw BadMessage{413, fmt::format("the body has more than {} bytes", limits_.max_body)};
     }
-    throw BadMessage{400, (is_request ? "not a request: " : "not an answer: ") + error.message()};
+    throw BadMessage{
+        400, fmt::format("malformed {}: {}", is_request ? "request" : "response", error.message())};
 }
 
 template <bool is_request>

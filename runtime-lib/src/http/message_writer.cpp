@@ -53,7 +53,7 @@ void append_chunk(std::string& out, std::string_view part)
 AtExit claim_exclusive_use(std::atomic<bool>& is_used)
 {
     if (is_used.exchange(true)) {
-        fail_because("it is over, or somebody else is using it");
+        fail_because("the stream has ended, or another task is using it");
     }
     return AtExit(nullptr, [&is_used](void*) { is_used = false; });
 }
@@ -62,7 +62,7 @@ Task<> BodyWriter::write(std::shared_ptr<BodyWriter> self, String part)
 {
     auto const connection = self ? self->connection_.lock() : nullptr;
     if (connection == nullptr) {
-        fail_because("the answer is over");
+        fail_because("the response has already ended");
     }
     AtExit const claim = claim_exclusive_use(self->is_used_);
     self->has_failed = true;

@@ -40,7 +40,7 @@ public:
             server_.acceptor->enqueue(connection_);
         } else if (owes_response_) {
             keeps_alive_ = false;
-            write_head(error_response(503, "nobody answers at the moment"));
+            write_head(error_response(503, "the server is temporarily unavailable"));
         }
     }
 
@@ -103,8 +103,9 @@ private:
             check(response = *std::move(result));
         } catch (BadMessage const& bad) {
             if (bad.status == 400 && had_no_length) {
-                runtime_.warn("http: no request follows " + method_.to_std() +
-                              ": its client may have sent a body without a length");
+                runtime_.warn(fmt::format("http: invalid data after a {} request; the client may "
+                                          "have sent a body without a length",
+                                          method_.view()));
             }
             response = error_response(bad.status, bad.why);
         } catch (NetFailure const&) {
@@ -139,11 +140,11 @@ private:
     static void check(HttpResponse const& response)
     {
         if (response.status > 999 || (response.status < 200 && !response.streamed_body)) {
-            panic("", "an answer cannot have the status " + std::to_string(response.status), {});
+            panic("", fmt::format("{} is not a valid response status", response.status), {});
         }
         if (!are_valid_headers(response.headers) ||
             !std::ranges::all_of(response.set_cookies, &is_one_line)) {
-            panic("", "a header of the answer has a line break, or no proper name", {});
+            panic("", "a response header has an invalid name or contains a line break", {});
         }
     }
 
@@ -160,7 +161,7 @@ private:
                 continue;
             }
             if (!reserve_body_bytes(std::ssize(reader.body))) {
-                throw BadMessage{503, "too many bodies at a time"};
+                throw BadMessage{503, "the server is receiving too many large requests"};
             }
             if (reader.is_done()) {
                 break;
@@ -197,11 +198,11 @@ private:
         }
         if (auto const coding = headers.get("transfer-encoding");
             coding && (is_http_1_0_ || !coding->eq_ignore_ascii_case("chunked"))) {
-            throw BadMessage{400, "the only transfer coding is chunked"};
+            throw BadMessage{400, "only the chunked transfer coding is supported"};
         }
         if (auto const expected = is_http_1_0_ ? none : headers.get("expect")) {
             if (!expected->eq_ignore_ascii_case("100-continue")) {
-                throw BadMessage{417, "only 100-continue can be expected"};
+                throw BadMessage{417, "only the expectation 100-continue is supported"};
             }
             if (!reader.is_done() && connection_->unread().empty()) {
                 connection_->stream().write("HTTP/1.1 100 Continue\r\n\r\n");

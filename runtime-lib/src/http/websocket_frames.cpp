@@ -62,7 +62,7 @@ public:
 
     Step read_last(std::string_view) override
     {
-        return ended(abnormal_closure, "closed without a word");
+        return ended(abnormal_closure, "closed without a close frame");
     }
 
     std::size_t unfinished() const override { return message_.size(); }
@@ -106,10 +106,11 @@ private:
         bool const is_control = first & control_bit, continues = (first & opcode_bits) == 0;
         if ((first & reserved_bits) || (first & 7) > 2 ||
             ((first & compressed_bit) && (!parameters_.compresses || is_control || continues))) {
-            return "a frame of an unknown kind";
+            return "a frame has an unknown opcode or a reserved bit set";
         }
         if ((second >= 128) == parameters_.is_client) {
-            return parameters_.is_client ? "a frame with a mask" : "a frame without a mask";
+            return parameters_.is_client ? "a frame from the server is masked"
+                                         : "a frame from the client is not masked";
         }
         if (is_control) {
             return (first & final_bit) && (second & 127) <= 125 ? nullptr
@@ -143,11 +144,11 @@ private:
         auto const code = static_cast<std::int64_t>(number_in(payload.substr(0, 2)));
         if (!may_be_sent(code)) {
             return payload.empty() ? ended(no_status, {})
-                                   : ended(protocol_error, "an unknown close code");
+                                   : ended(protocol_error, "the close code is invalid");
         }
         String const reason(payload.substr(2));
         return reason.is_valid_utf8() ? ended(code, reason)
-                                      : ended(invalid_data, "a text is not UTF-8");
+                                      : ended(invalid_data, "the close reason is not valid UTF-8");
     }
 
     std::string control_frame(unsigned opcode, std::string_view payload) const

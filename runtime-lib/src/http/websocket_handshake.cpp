@@ -64,21 +64,21 @@ Option<HttpResponse> handshake_rejection(HttpRequest const& request, List<String
 {
     if (!has_token(request.header("upgrade"), "websocket") ||
         !has_token(request.header("sec-websocket-version"), "13")) {
-        return error_response(426, "this is a WebSocket, of version 13")
+        return error_response(426, "this resource requires WebSocket version 13")
             .with_header("upgrade", "websocket")
             .with_header("sec-websocket-version", "13");
     }
     auto const key = base64_decode(request.header("sec-websocket-key").unwrap_or(""));
     if (request.method != "GET" || !has_token(request.header("connection"), "upgrade") ||
         key.is_error() || key->len() != 16) {
-        return error_response(400, "not the handshake of a WebSocket");
+        return error_response(400, "invalid WebSocket handshake");
     }
     if (!is_trusted(request, origins)) {
         current_cell().runtime->warn(
-            fmt::format("http: a page of {} is refused a WebSocket; allow it with `origins`, or "
+            fmt::format("http: refused a WebSocket from the origin {}; allow it with `origins`, or "
                         "name the proxy in front of this server with --trusted-proxies",
                         request.header("origin")->view()));
-        return error_response(403, "not for pages of other sites");
+        return error_response(403, "cross-origin requests are not allowed");
     }
     return none;
 }
@@ -110,8 +110,9 @@ struct WebSocketCall {
     void agree(HttpResponse const& response)
     {
         if (response.status != 101) {
-            fail_because("the server answers " + std::to_string(response.status) +
-                         ", not with a WebSocket");
+            fail_because(fmt::format("the server responded with status {} instead of opening a "
+                                     "WebSocket",
+                                     response.status));
         }
         auto const expect = [](bool is_valid, std::string_view header) {
             if (!is_valid) {

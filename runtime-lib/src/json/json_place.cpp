@@ -34,8 +34,9 @@ void JsonPlace::fail(String problem) const
 void JsonPlace::is_not(std::string_view expected) const
 {
     String const text = value.to_text();
-    fail(String("expected ") + expected + ", found " +
-         (text.len() <= 40 ? text : String("a long ") + value.kind()));
+    fail(text.len() <= 40
+             ? fmt::format("expected {}, found {}", expected, text.view())
+             : fmt::format("expected {}, found a long {}", expected, value.kind().view()));
 }
 
 std::int64_t JsonPlace::length(std::int64_t exactly) const
@@ -60,7 +61,8 @@ i128 JsonPlace::integer(std::size_t bytes, bool is_signed) const
     }
     i128 const limit = i128{1} << (bytes * 8 - (is_signed ? 1 : 0));
     if (i128 const lowest = is_signed ? -limit : 0; number >= limit || number < lowest) {
-        is_not(String("an integer from ") + to_text(lowest) + " to " + to_text(limit - 1));
+        is_not(fmt::format("an integer from {} to {}", to_text(lowest).view(),
+                           to_text(limit - 1).view()));
     }
     return number;
 }

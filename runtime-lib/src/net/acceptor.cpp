@@ -1,5 +1,7 @@
 #include "net/acceptor.hpp"
 
+#include <fmt/format.h>
+
 #include "actor/pledge.hpp"
 #include "transport/tcp_net.hpp"
 #include "transport/tls_stream.hpp"
@@ -54,9 +56,8 @@ void Acceptor::accepted(std::unique_ptr<Stream> stream)
         }
         bool const is_full = stream == nullptr || connections_.size() >= max_connections_;
         if (is_full && !std::exchange(has_warned_, true)) {
-            network_.warning()(std::string("no more connections for now; ") +
-                               (stream ? "`max_connections`" : "`ulimit -n`") +
-                               " raises the limit");
+            network_.warning()(fmt::format("the connection limit is reached; raise it with `{}`",
+                                           stream ? "max_connections" : "ulimit -n"));
         }
         if ((is_full && !evict_idle()) || stream == nullptr || network_.runtime.is_stopping()) {
             return;

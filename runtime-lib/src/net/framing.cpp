@@ -1,5 +1,7 @@
 #include "net/framing.hpp"
 
+#include <fmt/format.h>
+
 #include <janus/values/panic.hpp>
 
 #include "net/waiting.hpp"
@@ -51,8 +53,8 @@ public:
     {
         if (width_ < 8 && message.data.size() >> (8 * width_) != 0) {
             panic("",
-                  "a message of " + std::to_string(message.data.size()) +
-                      " bytes is too long for .length(" + std::to_string(width_) + ")",
+                  fmt::format("a message of {} bytes is too long for .length({})",
+                              message.data.size(), width_),
                   {});
         }
         append_number(out, message.data.size(), width_);
@@ -86,12 +88,12 @@ Framing::Step Framing::text(std::size_t used, std::string_view bytes)
 {
     String made(bytes);
     return made.is_valid_utf8() ? Step{used, NetEvent{NetEvent::Text{std::move(made)}}}
-                                : ended(invalid_data, "a text is not UTF-8");
+                                : ended(invalid_data, "a text message is not valid UTF-8");
 }
 
 Framing::Step Framing::too_large(std::size_t max_size)
 {
-    return ended(too_big, "a message has more than " + std::to_string(max_size) + " bytes");
+    return ended(too_big, fmt::format("a message has more than {} bytes", max_size));
 }
 
 std::uint64_t Framing::number_in(std::string_view bytes)

@@ -101,7 +101,8 @@ Task<std::shared_ptr<Connection>> Network::dial(Destination to, Deadline deadlin
         fail_with(NetError::Timeout{});
     }
     if (made->has_ended() && made->stream().unsent() != 0) {
-        fail_because(made->failure().empty() ? "TLS: the server has hung up" : made->failure());
+        fail_because(made->failure().empty() ? "TLS: the server closed the connection"
+                                             : made->failure());
     }
     co_return made;
 }

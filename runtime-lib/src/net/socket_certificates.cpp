@@ -33,7 +33,7 @@ std::shared_ptr<Certificates> server_certificates(std::string const& folder, War
         TlsContext const made = new_context();
         if (!files.load_identity(made.get(), TlsFolder::Use::socket)) {
             files.refuse_without_identity(
-                fmt::format("For a trial: janusc cert test {}", files.path()));
+                fmt::format("To create test certificates, run: janusc cert test {}", files.path()));
         }
         if (has_expired(SSL_CTX_get0_certificate(made.get()))) {
             warn(fmt::format(

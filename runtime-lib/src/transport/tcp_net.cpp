@@ -13,6 +13,8 @@
 #include <boost/asio/steady_timer.hpp>
 #include <netinet/tcp.h>
 
+#include <fmt/format.h>
+
 #include <janus/seams.hpp>
 
 #include "platform/platform.hpp"
@@ -292,10 +294,9 @@ public:
         acceptors_[bound] = made;
         return bound;
     } catch (boost::system::system_error const& error) {
-        std::string const text = "cannot listen on '" + address + "': " + error.code().message() +
-                                 "\nChoose another address" +
-                                 (peer_kind_ == PeerKind::nodes ? " for --listen" : "") +
-                                 "; port 0 is any free one.";
+        std::string const text = fmt::format(
+            "cannot listen on '{}': {}\nChoose another address{}; port 0 selects a free port.",
+            address, error.code().message(), peer_kind_ == PeerKind::nodes ? " for --listen" : "");
         error.code() == asio::error::address_in_use ? throw AddressInUse(text)
                                                     : throw ClusterError(text);
     }
@@ -441,8 +442,8 @@ std::string reachable_address(std::string const& address)
             return joined_address(socket.local_endpoint().address().to_string(), port);
         }
     }
-    throw ClusterError("this machine has no default route that would tell its address\n"
-                       "Say with --advertise HOST:PORT where the other nodes reach it.");
+    throw ClusterError("cannot find this machine's address: it has no default route\n"
+                       "Use --advertise HOST:PORT to set the address that other nodes dial.");
 }
 
 } // namespace janus::detail

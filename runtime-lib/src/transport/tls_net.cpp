@@ -50,7 +50,7 @@ int verify_member(X509_STORE_CTX* chain, void* cluster)
 std::string verdict_text(long verdict, std::string const& cluster)
 {
     return verdict == X509_V_ERR_APPLICATION_VERIFICATION
-               ? "the certificate does not name spiffe://DOMAIN/janus/" + cluster
+               ? fmt::format("the certificate does not name spiffe://DOMAIN/janus/{}", cluster)
                : X509_verify_cert_error_string(verdict);
 }
 
@@ -59,7 +59,8 @@ TlsContext member_context(TlsFolder const& files, std::string& cluster)
 {
     TlsContext const made(SSL_CTX_new(TLS_method()), &SSL_CTX_free);
     SSL_CTX* const context = made.get();
-    std::string const hint = fmt::format("For a trial: janusc cert {} FOLDER", cluster);
+    std::string const hint =
+        fmt::format("To create test certificates, run: janusc cert {} FOLDER", cluster);
     if (!files.load_authority(context)) {
         files.refuse_without_authority(hint);
     }
@@ -109,10 +110,11 @@ private:
     std::unique_ptr<Stream> secured(std::unique_ptr<Stream> stream, bool has_dialled)
     {
         auto const refused = [this](std::string const& why, long verdict) {
-            settings_.warn(
-                "a connection is refused: " +
-                (verdict == X509_V_OK ? why : "TLS: " + verdict_text(verdict, settings_.cluster)) +
-                ". All nodes need --tls, with certificates of one authority");
+            std::string const reason =
+                verdict == X509_V_OK ? why : "TLS: " + verdict_text(verdict, settings_.cluster);
+            settings_.warn(fmt::format("a connection is refused: {}. All nodes need --tls, with "
+                                       "certificates from the same authority",
+                                       reason));
         };
         return stream ? secure(std::move(stream), certificates_.new_session(has_dialled), refused)
                       : nullptr;

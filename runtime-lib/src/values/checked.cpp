@@ -3,11 +3,13 @@
 #include <cmath>
 #include <string>
 
+#include <fmt/format.h>
+
 namespace janus::detail {
 
 void panic_overflow(char const* operation, std::source_location where)
 {
-    throw Panic("P002", std::string("integer overflow in '") + operation + "'", where);
+    throw Panic("P002", fmt::format("integer overflow in '{}'", operation), where);
 }
 
 void panic_zero_division(std::source_location where)
@@ -17,10 +19,7 @@ void panic_zero_division(std::source_location where)
 
 void panic_shift(long long amount, int width, std::source_location where)
 {
-    throw Panic("P002",
-                "shift by " + std::to_string(amount) + " of an integer of " +
-                    std::to_string(width) + " bits",
-                where);
+    throw Panic("P002", fmt::format("shift by {} of an integer of {} bits", amount, width), where);
 }
 
 void panic_convert(std::source_location where)

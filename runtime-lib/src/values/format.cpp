@@ -62,7 +62,7 @@ Spec parse_spec(std::string_view text)
         rest.remove_prefix(1);
     }
     if (!rest.empty()) {
-        panic("P004", "wrong format '" + std::string(text) + "'");
+        panic("P004", fmt::format("invalid format specification '{}'", text));
     }
     return spec;
 }

@@ -22,15 +22,12 @@ namespace detail {
 
 void panic_index(long long index, long long length, std::source_location where)
 {
-    throw Panic("P001",
-                "index " + std::to_string(index) + " out of bounds for length " +
-                    std::to_string(length),
-                where);
+    throw Panic("P001", fmt::format("index {} out of bounds for length {}", index, length), where);
 }
 
 void panic_count(long long count, std::source_location where)
 {
-    throw Panic("P001", std::to_string(count) + " is no number of elements", where);
+    throw Panic("P001", fmt::format("{} is not a valid number of elements", count), where);
 }
 
 void panic_less_than_one(char const* method, long long value, std::source_location where)
@@ -50,8 +47,7 @@ void panic_length_changed(char const* method, std::source_location where)
 void panic_slice(long long first, long long end, long long length, std::source_location where)
 {
     throw Panic("P001",
-                "slice " + std::to_string(first) + "..<" + std::to_string(end) +
-                    " out of bounds for length " + std::to_string(length),
+                fmt::format("slice {}..<{} out of bounds for length {}", first, end, length),
                 where);
 }
 

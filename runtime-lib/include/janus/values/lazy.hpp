@@ -32,7 +32,7 @@ public:
     T& value(std::source_location where = std::source_location::current())
     {
         if (!is_made_.load(std::memory_order_acquire)) [[unlikely]] {
-            panic("", "this uses a variable that the file has not come to yet", where);
+            panic("", "a module variable was used before its declaration had run", where);
         }
         return content_;
     }

@@ -42,7 +42,7 @@ private:
 struct Never {
     template <class T> [[noreturn]] operator T() const
     {
-        panic("P005", "what cannot be reached was reached");
+        panic("P005", "reached unreachable code");
     }
 };
 
