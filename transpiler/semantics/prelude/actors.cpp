@@ -2,6 +2,7 @@
 
 namespace janus::semantics {
 
+/// Declares monitors, links, names, supervisors, and the functions of `cluster` and `grain`.
 std::string_view prelude_actors()
 {
     return R"JANUS(

@@ -2,7 +2,7 @@
 
 namespace janus::semantics {
 
-/// Functions in the manner of C: they answer with 1 and 0 and count in handles.
+/// Declares the C-style functions on strings and time, which return 1 for true and 0 for false.
 std::string_view prelude_c_style()
 {
     return R"JANUS(
@@ -67,6 +67,7 @@ extern func time_days_in_month(year: i32, month: i32) -> i32 = "janus::time_days
 )JANUS";
 }
 
+/// Declares the C-style functions on vectors and files, which use integers as handles.
 std::string_view prelude_c_style_handles()
 {
     return R"JANUS(

@@ -2,7 +2,7 @@
 
 namespace janus::semantics {
 
-/// Collections and iterators. shared_methods.cpp adds the methods that they have in common.
+/// Declares collections and iterators. shared_methods.cpp adds the methods that they share.
 std::string_view prelude_collections()
 {
     return R"JANUS(

@@ -2,7 +2,7 @@
 
 namespace janus::semantics {
 
-/// JSON, and what else a service reads and writes.
+/// Declares JSON, base64, hex, digests, UUIDs, URLs and date formats.
 std::string_view prelude_encodings()
 {
     return R"JANUS(

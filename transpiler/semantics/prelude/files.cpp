@@ -2,7 +2,7 @@
 
 namespace janus::semantics {
 
-/// Files, the process and what it is made of.
+/// Declares files, standard input, the command line, the environment and child processes.
 std::string_view prelude_files()
 {
     return R"JANUS(

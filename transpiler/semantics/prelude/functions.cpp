@@ -2,6 +2,7 @@
 
 namespace janus::semantics {
 
+/// Declares general free functions, such as `panic`, `sleep` and those of `array` and `iter`.
 std::string_view prelude_functions()
 {
     return R"JANUS(
@@ -39,7 +40,7 @@ extern func mem.default_allocator() -> Allocator = "janus::Allocator"
 )JANUS";
 }
 
-/// The classes and cases of characters and bytes.
+/// Declares the classification and case conversion of characters and bytes.
 std::string_view prelude_characters()
 {
     return R"JANUS(

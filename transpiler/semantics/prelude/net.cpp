@@ -2,7 +2,8 @@
 
 namespace janus::semantics {
 
-/// Sockets. Programs write `net.Socket` for `NetSocket`.
+/// Declares sockets. Programs write `net.Socket` for `NetSocket`. The default arguments must match
+/// the option structs in janus/net.hpp.
 std::string_view prelude_net()
 {
     return R"JANUS(
@@ -51,7 +52,7 @@ struct NetListener {
 )JANUS";
 }
 
-/// Likewise `http.Request`.
+/// Declares the types of HTTP. Programs write `http.Request` for `HttpRequest`.
 std::string_view prelude_http_types()
 {
     return R"JANUS(
@@ -111,7 +112,8 @@ struct HttpCall {
 )JANUS";
 }
 
-/// Its clients, its servers and their answers.
+/// Declares HTTP clients, servers and responses. The default arguments must match the option
+/// structs in janus/http.hpp.
 std::string_view prelude_http()
 {
     return R"JANUS(

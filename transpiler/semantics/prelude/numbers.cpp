@@ -2,7 +2,7 @@
 
 namespace janus::semantics {
 
-/// Mathematics, conversions, random numbers and time.
+/// Declares mathematics, numeric conversions, random numbers and clocks.
 std::string_view prelude_numbers()
 {
     return R"JANUS(
@@ -61,7 +61,7 @@ extern func random_float() -> f64 = "janus::random_float"
 )JANUS";
 }
 
-/// Arithmetic that does not panic on overflow, and the classes of floats.
+/// Declares arithmetic that does not panic on overflow, and the classification of floats.
 std::string_view prelude_arithmetic()
 {
     return R"JANUS(

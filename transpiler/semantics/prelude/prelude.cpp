@@ -12,7 +12,7 @@ namespace janus::semantics {
 
 namespace {
 
-// Spans of the prelude must not look like places in the user's files.
+// The prelude has its own file number, so that its spans are not mistaken for the user's.
 constexpr std::uint32_t prelude_file = std::numeric_limits<std::uint32_t>::max() - 1;
 
 ast::Module const& parse_part(Environment& environment, std::string name, std::string_view text)
@@ -21,7 +21,7 @@ ast::Module const& parse_part(Environment& environment, std::string name, std::s
     source::SourceFile const& file = environment.program.prelude_sources.emplace_back(
         prelude_file, name, name, std::string(text));
     environment.program.prelude_syntax.push_back(syntax::parse(file, problems));
-    // The methods of runtime classes are signatures, which only the prelude may write.
+    // P0015 reports a method without a body, which the prelude is allowed to have.
     for (Diagnostic const& problem : problems.sorted())
         if (problem.code != Code::P0015)
             throw std::logic_error("the prelude does not parse at line " +
@@ -37,8 +37,7 @@ void declare_part(Environment& environment, Declarations& declarations, std::str
                    parse_part(environment, std::move(name), text), false, false);
 }
 
-/// Declares a part whose free functions, as far as they return a value, change nothing that a
-/// program could rely on.
+/// Declares a part whose free functions have no side effects if they return a value.
 void declare_computations(Environment& environment, Declarations& declarations, std::string name,
                           std::string_view text)
 {
@@ -73,7 +72,7 @@ void declare_prelude(Environment& environment, Declarations& declarations)
     resolve_signatures(environment, declarations);
     add_shared_methods(environment,
                        parse_part(environment, "prelude shared methods", prelude_shared_methods()));
-    // These bounds stand for no methods, so a program could do nothing with them.
+    // These bounds have no methods and are useless to programs, so their names are hidden.
     environment.prelude.names.erase("Iterable");
     environment.prelude.names.erase("Comparison");
 }

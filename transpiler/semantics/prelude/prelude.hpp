@@ -1,8 +1,13 @@
-//! The prelude: what every Janus program sees without an import, written in Janus itself. Structs
-//! are runtime classes, functions are runtime functions; `@cpp` and `= "…"` say which. `@waits`
-//! marks what suspends, `@changes` what needs a `var` place, `@property` what may be read without
-//! parentheses, `@waitable` what also takes functions that wait. `@yields` marks a method that
-//! the language does not define, so that a program's own function of that name wins over it.
+//! The prelude declares what every Janus program sees without an import. It is written in Janus.
+//! Its structs and functions are implemented by the runtime, under the C++ name in `@cpp` or after
+//! `=`. Only the prelude may use these attributes:
+//!
+//! - `@waits`: the function suspends.
+//! - `@waitable`: the method also accepts a function that suspends.
+//! - `@changes`: the method modifies its receiver, which must therefore be a `var`.
+//! - `@property`: the method may be called without parentheses.
+//! - `@yields`: the language specification does not define this method, so a program's own
+//!   function of the same name takes precedence.
 #pragma once
 
 #include "semantics/declare/declarations.hpp"
@@ -11,6 +16,7 @@
 
 namespace janus::semantics {
 
+// Each of these functions returns the Janus source text of one part of the prelude.
 std::string_view prelude_types();
 std::string_view prelude_values();
 std::string_view prelude_collections();
@@ -29,7 +35,7 @@ std::string_view prelude_functions();
 std::string_view prelude_characters();
 std::string_view prelude_actors();
 
-/// Gives the collections the methods of `shared`, which is the parsed `prelude_shared_methods()`.
+/// Adds the methods of `shared`, the parsed `prelude_shared_methods()`, to the collections.
 /// The collections' own signatures must have been resolved.
 void add_shared_methods(Environment& environment, ast::Module const& shared);
 

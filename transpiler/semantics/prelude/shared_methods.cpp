@@ -96,8 +96,8 @@ ast::Struct const& struct_at(ast::Module const& shared, std::size_t at)
     return ast::as<ast::Struct>(*ast::as<ast::DeclStmt>(*shared.items[at].statement).declaration);
 }
 
-/// Returns the context in which the shared declarations have the types of `owner`. It refers to
-/// `scope`, which gets the names that take type arguments.
+/// Returns the context in which the shared declarations have the types of `owner`. The context
+/// refers to `scope`, to which this function adds the generic names `Adapted` and `SameMap`.
 TypeContext context_of(Environment& environment, Struct& owner, ModuleScope& scope)
 {
     Builtins const& known = environment.builtins;
@@ -119,7 +119,7 @@ TypeContext context_of(Environment& environment, Struct& owner, ModuleScope& sco
     return context;
 }
 
-/// Gives `owner` each of the methods, unless it has one of that name already.
+/// Adds each shared method to `owner`, unless `owner` already has a method of that name.
 void add_methods(Environment& environment, Struct& owner, ast::Struct const& shared,
                  TypeContext const& context)
 {

@@ -2,6 +2,7 @@
 
 namespace janus::semantics {
 
+/// Declares the built-in traits, and the types of actors, channels, tasks and cancellation.
 std::string_view prelude_types()
 {
     return R"JANUS(

@@ -2,6 +2,7 @@
 
 namespace janus::semantics {
 
+/// Declares strings, bytes, time values, options and results.
 std::string_view prelude_values()
 {
     return R"JANUS(
