@@ -91,7 +91,7 @@ private:
         }
 
         SlotOwner<T> owner;
-        Lock lock;                                  // guards the pointer below and its timer
+        Lock lock; // guards `timer` and the timer that it points to
         boost::asio::steady_timer* timer = nullptr; // null once the coroutine has stopped waiting
         std::shared_ptr<Listener> self;             // keeps the listener alive until it is called
     };

@@ -1,7 +1,7 @@
 #pragma once
-// Files, folders, standard input and other programs: section 7.5 of the language. What reads or
-// writes is awaited and runs on a side thread; errors are values. A File is a handle: copies are
-// the same open file. Awaited in an actor or in `main`.
+// Files, directories, standard input and child processes (section 7.5 of the language). Each
+// operation runs on the blocking pool and returns its errors as values. Await the tasks in an
+// actor, a task or `main`.
 
 #include <cstdint>
 #include <memory>
@@ -20,19 +20,26 @@ namespace detail {
 class FileSystem;
 }
 
+/// A task that yields a `T` or an `IoError`.
 template <class T = void> using IoTask = Task<Result<T, IoError>>;
 
+/// A handle of an open file. Copies refer to the same file and share its position, and any thread
+/// may use them. Reading and writing fail with `Closed` after `close`.
 class File {
 public:
+    /// Creates a handle that behaves like a closed file.
     File() = default;
 
-    // All that is left.
+    /// Yields the rest of the file.
     IoTask<String> read() const;
-    // Without its newline; null at the end.
+    /// Yields the next line without its newline, or null at the end of the file.
     IoTask<Option<String>> read_line() const;
+    /// Appends `text` to the file. Fails with `Denied` if the file was opened for reading.
     IoTask<> write(String text) const;
+    /// Closes the file. It never fails.
     IoTask<> close() const;
 
+    /// Returns the text that `println` shows.
     String to_text() const;
     friend bool operator==(File const& a, File const& b) { return a.state_ == b.state_; }
 
@@ -45,12 +52,13 @@ private:
     std::shared_ptr<State> state_;
 };
 
-// Janus's accepted and ignored allocators.
+/// A placeholder for Janus's allocators, which the library accepts and ignores.
 struct Allocator {
     friend bool operator==(Allocator, Allocator) { return true; }
     template <class Archive> void serialize(Archive&, unsigned) {}
 };
 
+/// A placeholder for Janus's arenas. Its methods do nothing.
 struct Arena {
     Allocator allocator() const { return {}; }
     void reset() const {}
@@ -60,29 +68,44 @@ struct Arena {
     template <class Archive> void serialize(Archive&, unsigned) {}
 };
 
-// Mode "r" reads, "w" makes the file anew, "a" adds to it.
+/// Opens a file. Mode `r` reads the whole file into memory, `w` creates or truncates the file, and
+/// `a` appends to it. Any other mode fails with `Other`.
 IoTask<File> open_file(String path, String mode);
+/// Yields the content of a file as a string.
 IoTask<String> read_file(String path, Allocator = {});
+/// Yields the content of a file as bytes.
 IoTask<Bytes> read_file_bytes(String path);
+/// Creates a file, or replaces its content.
 IoTask<> write_file(String path, String content, Allocator = {});
+/// Creates a file of bytes, or replaces its content.
 IoTask<> write_file_bytes(String path, Bytes content);
+/// Appends to a file, and creates the file if necessary.
 IoTask<> append_file(String path, String content);
+/// Yields whether anything exists at `path`.
 Task<bool> file_exists(String path);
+/// Yields whether `path` is a file.
 Task<bool> is_file(String path);
+/// Yields whether `path` is a directory.
 Task<bool> is_directory(String path);
+/// Yields the size of a file in bytes.
 IoTask<std::int64_t> file_size(String path);
+/// Yields the names of the entries of a directory.
 IoTask<List<String>> list_directory(String path);
+/// Creates a directory.
 IoTask<> create_directory(String path);
+/// Removes a file.
 IoTask<> remove_file(String path);
+/// Renames a file or a directory.
 IoTask<> rename_file(String from, String to);
 
-// The next line of standard input without its newline; null at the end.
+/// Yields the next line of standard input without its line ending, or null at the end.
 Task<Option<String>> next_line();
 
+/// The result of a child process that has ended.
 struct ProcessOutput {
-    std::int64_t code = 0; // 128 + the signal's number if it was killed
-    String output;
-    String errors;
+    std::int64_t code = 0; ///< The exit code, or 128 plus the number of the signal that killed it.
+    String output;         ///< All of its standard output.
+    String errors;         ///< All of its standard error.
 
     friend bool operator==(ProcessOutput const&, ProcessOutput const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -97,7 +120,8 @@ template <> struct type_info<ProcessOutput> {
     static constexpr std::string_view name = "ProcessOutput";
 };
 
-// Runs a program, looked up like the shell does, to its end, with nothing on its standard input.
+/// Runs a program with empty standard input and waits until it ends. The program is looked up in
+/// `PATH`. Fails if it cannot be started; an exit code other than 0 is not an error.
 IoTask<ProcessOutput> run(String program, List<String> arguments);
 
 } // namespace janus

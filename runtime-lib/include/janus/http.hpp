@@ -1,7 +1,7 @@
 #pragma once
-// HTTP/1.1 and WebSocket, client and server: Janus's `std.net.http`; see docs/guides/sockets.md.
-// What waits holds no worker, and is awaited in an actor, a task or `main`. Times are in
-// milliseconds.
+// HTTP/1.1 and WebSocket clients and servers, Janus's `std.net.http`; see docs/guides/sockets.md.
+// Await the tasks in an actor, a task or `main`; they do not block a worker while they wait.
+// Durations are rounded down to whole milliseconds.
 
 #include <janus/hash_map.hpp>
 #include <janus/json.hpp>
@@ -9,6 +9,7 @@
 
 namespace janus {
 
+/// HTTP reports the same errors as sockets.
 using HttpError = NetError;
 
 namespace detail {
@@ -34,30 +35,33 @@ struct HttpUpload {
     }
 };
 
-// Names of headers are in lower case.
+/// A request that a server has received. Any thread may use it.
 struct HttpRequest {
-    String method;
-    String path;  // without what follows `?`
-    String query; // what follows it, as sent
-    HashMap<String, String> headers;
-    String body;
+    String method;                   ///< As it was sent, such as `GET`.
+    String path;                     ///< Without the query, and not decoded.
+    String query;                    ///< The text after `?`, not decoded.
+    HashMap<String, String> headers; ///< The names are in lower case.
+    String body;                     ///< The bytes of the body, which need not be UTF-8.
     /// The client's `host:port`. Behind a trusted proxy it is the address that the proxy reports,
     /// with the port 0 if the proxy reports none.
     String client = {};
-    /// The host and the scheme that the client used according to a trusted proxy, or empty.
+    /// The host that the client used according to a trusted proxy, or empty.
     String forwarded_host = {};
+    /// The scheme that the client used according to a trusted proxy, or empty.
     String forwarded_scheme = {};
 
-    // In any spelling of its name; null if it was not sent.
+    /// Returns the value of a header, or null. The name is not case-sensitive.
     Option<String> header(String const& name) const
     {
         return headers.get(name.to_ascii_lowercase());
     }
+    /// Returns `client`.
     String address() const { return client; }
-    // All decoded. Of the path, without empty ones.
+    /// Returns the decoded segments of the path, without the empty ones.
     List<String> segments() const;
     /// Returns the decoded query parameters. A repeated name has its last value.
     HashMap<String, String> params() const;
+    /// Returns the last decoded value of a query parameter, or null.
     Option<String> param(String const& name) const { return params().get(name); }
     /// Returns every value of a query parameter, in the order in which they were sent.
     List<String> param_values(String const& name) const;
@@ -83,21 +87,26 @@ struct HttpRequest {
     }
 };
 
+/// A response that a handler returns or a client has received. Any thread may use it.
 struct HttpResponse {
-    std::int64_t status = 200;
-    HashMap<String, String> headers;
-    String body;
-    List<String> set_cookies = {}; // each needs a line of its own
-    std::shared_ptr<detail::StreamedBody const> streamed_body =
-        {}; // in place of the body; stays on its node
+    std::int64_t status = 200;       ///< The status code.
+    HashMap<String, String> headers; ///< The names are in lower case.
+    String body;                     ///< The bytes of the body, which need not be UTF-8.
+    /// The Set-Cookie headers. They are kept apart because each needs a line of its own.
+    List<String> set_cookies = {};
+    /// Used by the runtime: the stream or socket that replaces `body`. It is lost when the response
+    /// is stored or sent to another node.
+    std::shared_ptr<detail::StreamedBody const> streamed_body = {};
 
-    // In any spelling of its name; null if it was not sent.
+    /// Returns the value of a header, or null. The name is not case-sensitive.
     Option<String> header(String const& name) const
     {
         return headers.get(name.to_ascii_lowercase());
     }
+    /// Returns a copy in which the header is set to `value`.
     HttpResponse with_header(String const& name, String const& value) const;
-    // The value is percent-encoded; `attributes` are taken as they are.
+    /// Returns a copy that also sets a cookie. The value is percent-encoded, and `attributes` is
+    /// appended unchanged.
     HttpResponse with_cookie(String const& name, String const& value,
                              String const& attributes) const;
     /// Returns the percent-decoded value that the response sets last for this name, or null.
@@ -122,10 +131,12 @@ template <> struct type_info<HttpResponse> {
     static constexpr std::string_view name = "HttpResponse";
 };
 
-// One that fails or panics answers 500; the log says why.
+/// A function that responds to a request. If it fails or panics, the server logs the reason and
+/// responds with status 500.
 using HttpHandler = Function<Task<Result<HttpResponse, Error>>(HttpRequest)>;
 
-// A handler that shares no variable with anybody may run on all workers at once.
+/// Where a server runs its handler: on the strand of the caller of `serve`, or on all workers at
+/// once. `in_parallel` is safe only if the handler shares no mutable state.
 enum class Handling : std::uint8_t { on_one_strand, in_parallel };
 
 /// What a server accepts from one request.
@@ -149,26 +160,29 @@ struct HttpServerOptions {
     std::int64_t max_connections = default_max_connections;
 };
 
-// A listening server; a handle, copies are the same server. It stops listening when the last copy
-// is gone.
+/// A handle of a listening server. Copies refer to the same server, which stops listening when the
+/// last copy is destroyed. Any thread may use the handle.
 class HttpServer {
 public:
+    /// Creates a handle without a server.
     HttpServer() = default;
 
+    /// Returns the port number, which the system has chosen if 0 was requested.
     std::int64_t port() const;
-    // Answers requests until the server is stopped and every answer is sent. Each connection has a
-    // task, by default one that takes turns with whoever serves. Told to give up, it finishes the
-    // requests it has, for as long as an actor may take to stop, and leaves the connections to the
-    // next one who serves.
+    /// Serves requests, with one task for each connection, until the server is stopped and all
+    /// responses are sent. If the caller is cancelled, requests in progress get the shutdown
+    /// timeout of an actor to finish, and the connections stay open for the next call of `serve`.
     NetTask<> serve(HttpHandler handler, Handling handling = {}) const;
-    // Requests that have come in are still answered, and sockets stay open.
+    /// Stops listening. Requests that have arrived are still served, and sockets stay open.
     void stop() const;
 
+    /// Returns the text that `println` shows.
     String to_text() const;
     friend bool operator==(HttpServer const&, HttpServer const&) = default;
 
-    // Of the implementation.
+    /// Used by the runtime.
     struct State;
+    /// Used by the runtime.
     explicit HttpServer(std::shared_ptr<State> state) : state_(std::move(state)) {}
 
 private:
@@ -183,21 +197,26 @@ NetTask<HttpServer> http_listen(std::int64_t port, String address, HttpServerOpt
 NetTask<> http_serve(std::int64_t port, HttpHandler handler, HttpServerOptions options = {},
                      Handling handling = {});
 
-// The body of an answer that is being sent. One writes at a time.
+/// A handle of a response body that is being streamed. Only one task may write at a time.
 class HttpBody {
 public:
+    /// Creates a handle whose writes fail.
     HttpBody() = default;
+    /// Used by the runtime.
     explicit HttpBody(std::shared_ptr<detail::BodyWriter> writer) : writer_(std::move(writer)) {}
 
-    // Until the network has taken it. Fails if the client is gone, or the answer over.
+    /// Writes a part, and waits until the operating system has accepted it. Fails if the client has
+    /// disconnected or reads too slowly, or if the response has ended.
     NetTask<> write(String const& part) const;
 
+    /// Returns the text that `println` shows.
     String to_text() const { return "Body"; }
     friend bool operator==(HttpBody const&, HttpBody const&) = default;
 
 private:
     std::shared_ptr<detail::BodyWriter> writer_;
 };
+/// A function that writes the body of a streamed response.
 using HttpProducer = Function<Task<Result<void, Error>>(HttpBody)>;
 
 /// The settings of `http_websocket`.
@@ -219,16 +238,22 @@ struct HttpWebSocketOptions {
     Duration idle = seconds(60);
 };
 
-// If `produce` fails the connection is cut, so that no client takes a part for the whole.
+/// Returns a response whose body `produce` writes. If `produce` fails, the connection is closed
+/// without ending the body, so that the client cannot mistake a part for the whole.
 HttpResponse http_stream(HttpProducer produce, String const& content_type, std::int64_t status);
-// The connection becomes a socket, whose messages are server-sent events.
+/// Returns a response that turns the connection into a socket whose messages are server-sent
+/// events. `outbox` is the capacity of its send queue in bytes.
 HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox);
-// Likewise a WebSocket, or the refusal of a request that is no handshake, or comes from a page of
-// another site than this one and `origins`.
+/// Returns a response that turns the connection into a WebSocket (RFC 6455). The status is 426 or
+/// 400 if the request is not a valid handshake, and 403 if it comes from a page of another site
+/// that is not in `options.origins`.
 HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
                             HttpWebSocketOptions const& options = {});
-// The file below the folder that the path names behind `prefix`.
+/// Responds with the file in `folder` that the request's path names after `prefix`. Supports etags
+/// and single ranges, serves `index.html` for a directory, and hides names that begin with a dot,
+/// except `.well-known`. The status is 404 if there is no such file.
 Task<HttpResponse> http_files(String folder, HttpRequest request, String prefix);
+/// Returns a redirect to `location`.
 HttpResponse http_redirect(String const& location, std::int64_t status);
 
 /// The settings of a client's request.
@@ -255,20 +280,25 @@ NetTask<HttpResponse> http_get(String url, HttpClientOptions options = {});
 NetTask<HttpResponse> http_post(String url, String body, String content_type,
                                 HttpClientOptions options = {});
 
-// A request whose body and answer go in parts; a handle. One uses it at a time, in this order.
+/// A handle of a streamed request. Call `write`, `response` and `read` in this order, from one task
+/// at a time. Each of them fails like `http_request`.
 class HttpCall {
 public:
+    /// Creates a handle whose operations fail with `BadUrl`.
     HttpCall() = default;
+    /// Used by the runtime.
     explicit HttpCall(std::shared_ptr<detail::ClientExchange> exchange)
         : exchange_(std::move(exchange))
     {}
 
+    /// Sends a part of the request body.
     NetTask<> write(String const& part) const;
-    // Ends the request. The answer has no body.
+    /// Ends the request, and yields the status and headers of the response with an empty body.
     NetTask<HttpResponse> response() const;
-    // Null at the end.
+    /// Yields the next part of the response body, or null at its end.
     NetTask<Option<String>> read() const;
 
+    /// Returns the text that `println` shows.
     String to_text() const { return "Call"; }
     friend bool operator==(HttpCall const&, HttpCall const&) = default;
 
@@ -306,8 +336,10 @@ struct HttpConnectOptions {
 /// Fails like `http_request`, and with `Failed` if the handshake or `accept` fails.
 NetTask<NetSocket> http_connect(String url, NetAccept accept, HttpConnectOptions options = {});
 
+/// Returns a response with a body and its content type.
 HttpResponse http_response(std::int64_t status, String const& body, String const& content_type);
 
+/// Returns a response whose body is `value` as JSON.
 template <class T> HttpResponse http_json(T const& value, std::int64_t status)
 {
     return http_response(status, json_stringify(value), "application/json");

@@ -1,6 +1,7 @@
 #pragma once
-// Sockets: Janus's `std.net`. A socket belongs to an actor, which gets what comes as messages; see
-// docs/guides/sockets.md. Times are in milliseconds. Awaited in an actor, a task or `main`.
+// TCP sockets, Janus's `std.net`; see docs/guides/sockets.md. Each socket has an owner, an actor
+// that receives the incoming data as `NetEvent` messages. Await the tasks in an actor, a task or
+// `main`. Durations are rounded down to whole milliseconds.
 
 #include <array>
 #include <cstdint>
@@ -20,18 +21,25 @@
 
 namespace janus {
 
+/// The reason why a network operation failed. It has the shape of a generated `error` type.
 struct NetError {
 #define JANUS_PLAIN_CASE(Name)                                         \
     struct Name {                                                      \
         friend bool operator==(Name const&, Name const&) = default;    \
         template <class Archive> void serialize(Archive&, unsigned) {} \
     }
+    /// The URL, host or port is invalid.
     JANUS_PLAIN_CASE(BadUrl);
+    /// The host name was not found, or the connection could not be established.
     JANUS_PLAIN_CASE(Unreachable);
+    /// The operation exceeded its time limit.
     JANUS_PLAIN_CASE(Timeout);
+    /// Another socket is already listening on the port.
     JANUS_PLAIN_CASE(AddressInUse);
+    /// The program runs in a simulation that has no simulated network.
     JANUS_PLAIN_CASE(not_simulable);
 #undef JANUS_PLAIN_CASE
+    /// Any other failure, described by `message`.
     struct Failed {
         String message;
         friend bool operator==(Failed const&, Failed const&) = default;
@@ -51,7 +59,7 @@ struct NetError {
 
     Variant<BadUrl, Unreachable, Timeout, AddressInUse, not_simulable, Failed> value;
 
-    // What `Failed` says, else the name of the case.
+    /// Returns the message of `Failed`, or else the name of the case.
     String message() const;
     friend bool operator==(NetError const&, NetError const&) = default;
 };
@@ -63,10 +71,13 @@ template <> struct type_info<NetError> {
         "BadUrl", "Unreachable", "Timeout", "AddressInUse", "not_simulable", "Failed"};
 };
 
+/// A task that yields a `T` or a `NetError`.
 template <class T = void> using NetTask = Task<Result<T, NetError>>;
 
+/// A message that a socket sends to its owner.
 struct NetEvent {
-    struct Text { // UTF-8
+    /// A line or a WebSocket text message has arrived. It is always valid UTF-8.
+    struct Text {
         String text;
         friend bool operator==(Text const&, Text const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
@@ -74,6 +85,7 @@ struct NetEvent {
             archive& boost::serialization::make_nvp("text", text);
         }
     };
+    /// A binary message has arrived, or some bytes if the framing is `raw`.
     struct Binary {
         Bytes data;
         friend bool operator==(Binary const&, Binary const&) = default;
@@ -82,11 +94,14 @@ struct NetEvent {
             archive& boost::serialization::make_nvp("data", data);
         }
     };
-    struct Eof { // with `half_open`: the other side sends no more
+    /// The peer has finished sending. Only a socket with the option `half_open` reports this.
+    struct Eof {
         friend bool operator==(Eof const&, Eof const&) = default;
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
-    struct Closed { // the last one; the codes are those of WebSocket
+    /// The socket has closed, and no event follows. `code` is a WebSocket close code (RFC 6455,
+    /// section 7.4) for every kind of socket.
+    struct Closed {
         String reason;
         std::int64_t code = 0;
         friend bool operator==(Closed const&, Closed const&) = default;
@@ -105,16 +120,19 @@ struct NetEvent {
 template <> struct type_info<NetEvent> {
     static constexpr std::string_view name = "NetEvent";
     static constexpr std::array<std::string_view, 4> cases{"Text", "Binary", "Eof", "Closed"};
-    static constexpr bool may_be_ignored = true; // else any client could fill the log
+    // Unhandled events are not logged, because a client could flood the log.
+    static constexpr bool may_be_ignored = true;
 };
 
-// Where a message ends.
+/// How a byte stream is divided into messages.
 struct NetFraming {
+    /// Each message is a line of UTF-8 that ends with LF or CRLF.
     struct lines {
         friend bool operator==(lines const&, lines const&) = default;
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
-    struct length { // in so many bytes before it, the highest first
+    /// Each message is preceded by its length, a big-endian integer of `_0` bytes (1 to 8).
+    struct length {
         std::int64_t _0 = 0;
         friend bool operator==(length const&, length const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
@@ -122,6 +140,7 @@ struct NetFraming {
             archive& boost::serialization::make_nvp("0", _0);
         }
     };
+    /// Bytes are delivered as they arrive, in pieces of at most 64 KiB.
     struct raw {
         friend bool operator==(raw const&, raw const&) = default;
         template <class Archive> void serialize(Archive&, unsigned) {}
@@ -137,7 +156,8 @@ template <> struct type_info<NetFraming> {
     static constexpr std::array<std::string_view, 3> cases{"lines", "length", "raw"};
 };
 
-// What a send does when the outbox is full.
+/// What `NetSocket::send` does when the send queue is full: `close` aborts the connection,
+/// `drop_oldest` discards queued messages, and `wait` pauses the sender before its next message.
 enum class NetSlow : std::uint8_t { close, drop_oldest, wait };
 
 template <> struct type_info<NetSlow> {
@@ -152,30 +172,41 @@ class Acceptor;
 class Outbox;
 } // namespace detail
 
-// A handle; copies are the same socket. Any thread. What a grain sends leaves after its commit;
-// what is sent after the end is dropped.
+/// A handle of a connection. Copies refer to the same socket, and any thread may use them. When a
+/// grain sends or closes, the effect is delayed until its turn is committed. Messages that are sent
+/// to a closed socket are dropped.
 class NetSocket {
 public:
+    /// Creates a handle that behaves like a closed socket.
     NetSocket() = default;
+    /// Used by the runtime.
     explicit NetSocket(std::shared_ptr<detail::Outbox> outbox) : outbox_(std::move(outbox)) {}
 
-    // Never waits. Panics if the framing cannot say its length.
+    /// Queues a text message without waiting. Panics if the message is too long for the length
+    /// prefix of the framing.
     void send(String const& text) const;
+    /// Queues a binary message under the same rules.
     void send(Bytes const& data) const;
-    // A server-sent event with a name; on other sockets only `data` is sent.
+    /// Queues a server-sent event with a name and an id. Other kinds of socket send only `data`.
     void send_event(String const& name, String const& data, String const& id) const;
-    // Until the network has taken everything; false if the socket is closed.
+    /// Waits until the operating system has accepted all queued data. Yields false if the socket is
+    /// closed.
     Task<bool> flush() const;
-    // Behind what was sent. After `finish` it reads on.
+    /// Closes the socket after the queued messages. A WebSocket sends `code` and `reason`.
     void close(std::int64_t code = 1'000, String const& reason = {}) const;
+    /// Finishes sending after the queued messages, but keeps receiving.
     void finish() const;
-    // At once, without a word.
+    /// Resets the connection at once and discards the queued messages.
     void abort() const;
 
+    /// Returns whether the socket still accepts messages for sending.
     bool is_open() const;
-    String address() const;  // of the other side: host:port
-    String protocol() const; // the subprotocol of a WebSocket
+    /// Returns the peer's address as `host:port`.
+    String address() const;
+    /// Returns the negotiated subprotocol of a WebSocket, or an empty string.
+    String protocol() const;
 
+    /// Returns the text that `println` shows.
     String to_text() const { return "Socket(" + address() + ")"; }
     friend bool operator==(NetSocket const&, NetSocket const&) = default;
 
@@ -184,21 +215,27 @@ private:
     std::shared_ptr<detail::Outbox> outbox_;
 };
 
-// Gives the owner. If it fails the socket is closed, and the log says why.
+/// A function that returns the owner of a new socket. If it fails, the socket is closed; a server
+/// logs the error, and a client returns it.
 using NetAccept = Function<Task<Result<ActorRef<NetEvent>, Error>>(NetSocket)>;
 
-// A handle. It listens until it is stopped, or who called `net_listen` ends. Any thread.
+/// A handle of a listening port. The port stays open until `stop` is called or the caller of
+/// `net_listen` ends. Any thread may use the handle.
 class NetListener {
 public:
+    /// Creates a handle without a port.
     NetListener() = default;
+    /// Used by the runtime.
     explicit NetListener(std::shared_ptr<detail::Acceptor> acceptor)
         : acceptor_(std::move(acceptor))
     {}
 
+    /// Returns the port number, which the system has chosen if 0 was requested.
     std::int64_t port() const;
-    // Its sockets stay open.
+    /// Stops accepting connections. Sockets that were already accepted stay open.
     void stop() const;
 
+    /// Returns the text that `println` shows.
     String to_text() const;
     friend bool operator==(NetListener const&, NetListener const&) = default;
 

@@ -28,7 +28,7 @@ using detail::file_system;
 struct File::State {
     detail::Lock lock;
     std::string path;
-    std::string content; // reading: all of it
+    std::string content; // the whole file, if it was opened for reading
     std::size_t position = 0;
     bool writes = false;
     bool closed = false;

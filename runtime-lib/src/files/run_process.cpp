@@ -45,7 +45,7 @@ struct Pipe {
     }
 };
 
-// Reads what is there; false at the end.
+// Appends the available bytes to `text`. Returns false at the end of the stream.
 bool read_available(int fd, std::string& text)
 {
     std::array<char, 16'384> buffer;
@@ -56,7 +56,7 @@ bool read_available(int fd, std::string& text)
     return count > 0 || (count < 0 && errno == EINTR);
 }
 
-// Both streams at once, so that the program never waits for a reader.
+// Reads both streams together, so that the child cannot block on a full pipe.
 void collect(Pipe& output, Pipe& errors, std::string& text, std::string& error_text)
 {
     std::array<pollfd, 2> streams{{{output.ends[0], POLLIN, 0}, {errors.ends[0], POLLIN, 0}}};

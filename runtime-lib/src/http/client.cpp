@@ -1,4 +1,4 @@
-// Requests of ours: whole ones, which follow redirects, and those in parts.
+// The HTTP client: buffered requests, which follow redirects, and streamed requests.
 
 #include <fmt/format.h>
 
@@ -17,7 +17,8 @@ struct WholeRequest {
     String body;
     String tls;
 
-    // False if the answer leads nowhere else.
+    // Turns this request into the one that a redirect asks for. Returns false if the response is
+    // not a redirect.
     bool follow(HttpResponse const& response)
     {
         Option<String> const location = response.header("location");
@@ -97,7 +98,8 @@ Task<HttpCall> open_call(WholeRequest request, std::int64_t timeout)
     auto const exchange =
         std::make_shared<ClientExchange>(request.method, request.url, request.headers, request.tls);
     exchange->deadline = deadline_in(exchange->timeout = timeout);
-    auto connecting = exchange->connect(false); // it could not be repeated
+    // A streamed body cannot be resent if a pooled connection fails.
+    auto connecting = exchange->connect(false);
     co_await connecting;
     co_return HttpCall(exchange);
 }

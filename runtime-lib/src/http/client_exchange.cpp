@@ -64,7 +64,8 @@ Task<> ClientExchange::write(String part, bool is_last)
         }
     }
     connection_->stream().write(out);
-    // The answer is read while the last part leaves: a server that does not want it says so.
+    // Do not wait for the last part to be sent, because a server may reject it with an early
+    // response instead of reading it.
     if (!is_last) {
         auto sending = connection_->sent(timeout);
         co_await sending;
@@ -107,7 +108,7 @@ Task<HttpResponse> ClientExchange::read_head()
         if (has_head && (reader_->message.status >= 200 || reader_->message.status == 101)) {
             co_return reader_->message;
         }
-        if (has_head || !reader_) { // that was only a word in between
+        if (has_head || !reader_) { // Skip an interim (1xx) response.
             reader_.emplace(HttpLimits{.max_head = 1 << 20, .max_body = INT64_MAX});
             reader_->skip(method_ == "HEAD");
         }
@@ -131,7 +132,8 @@ Task<std::string> ClientExchange::read_part()
     if (auto const done = reader_->is_done() ? take_connection() : nullptr) {
         if (done->stream().unsent() != 0 && reader_->message.status >= 300) {
             done->stream().abort();
-        } else if (done->stream().unsent() != 0) { // who has accepted the request wants all of it
+        } else if (done->stream().unsent() != 0) {
+            // The server has accepted the request, so it needs the rest of the body.
             auto sending = done->sent(deadline - now_milliseconds(current_cell()));
             co_await sending;
         } else if (reader_->keep_alive() && reader_->message.status != 101 &&

@@ -1,6 +1,6 @@
 #pragma once
-// ClientExchange: one request of ours and its answer, on a connection that is kept for the next
-// one. One task at a time uses it. All its steps throw NetFailure.
+// ClientExchange sends one request and reads its response, and then returns the connection to the
+// pool. One task may use it at a time. Every step throws NetFailure when it fails.
 
 #include <janus/encoding.hpp>
 
@@ -16,29 +16,30 @@ public:
                    String const& tls);
 
     Task<> connect(bool may_reuse);
-    // A part of the body; the head goes with the first.
+    // Sends a part of the body. The head is sent together with the first part.
     Task<> write(String part, bool is_last);
     Task<HttpResponse> read_head();
-    // Empty at the end.
+    // Yields the next part of the response body, or an empty string at its end.
     Task<std::string> read_part();
 
-    // The server may just have closed a kept connection, and doing it twice does no harm.
+    // Returns whether a failed request may be retried: its method is idempotent, and the server
+    // closed a pooled connection without sending anything.
     bool may_repeat() const;
     std::shared_ptr<Connection> take_connection() { return std::move(connection_); }
 
     Deadline deadline = 0;
-    std::int64_t timeout = 0;         // of each step of an HttpCall
-    std::atomic<bool> is_used{false}; // likewise
+    std::int64_t timeout = 0;         // milliseconds for each step of an HttpCall
+    std::atomic<bool> is_used{false}; // whether a step of an HttpCall is running
 
 private:
-    // Of what has come. False if that was not enough to get on.
+    // Parses the received bytes. Returns false if more are needed to make progress.
     bool parse();
     Task<> receive();
 
     Network& network_ = Network::of_this_node();
     String const method_;
     Destination to_;
-    std::string head_; // until it is sent
+    std::string head_; // empty once it has been sent
     std::shared_ptr<Connection> connection_;
     std::optional<MessageReader<false>> reader_;
     bool was_reused_ = false;

@@ -59,14 +59,15 @@ MessageReader<is_request>::MessageReader(HttpLimits const& limits) : limits_(lim
 template <bool is_request> std::size_t MessageReader<is_request>::read(std::string_view bytes)
 {
     bool const is_in_head = !has_head_;
-    // Some clients send a line end behind a body.
+    // Some clients send an extra line ending after the previous body.
     std::size_t used =
         this->got_some() ? 0 : std::min(bytes.find_first_not_of("\r\n"), bytes.size());
     Code error;
     while (!error && used < bytes.size() && !this->is_done() && is_in_head != has_head_) {
         used += this->put(boost::asio::buffer(bytes.data() + used, bytes.size() - used), error);
     }
-    // Beast's limit is for each call, and not for the heads of chunks.
+    // Beast applies its header limit to each call separately, and not to chunk headers at all, so
+    // the total is checked here.
     std::size_t const waiting = error == bh::error::need_more ? bytes.size() - used : 0;
     head_size_ = is_in_head ? head_size_ + used : 0;
     check(std::cmp_greater(head_size_ + waiting, limits_.max_head) ? bh::error::header_limit
@@ -130,7 +131,7 @@ template <bool is_request>
 void MessageReader<is_request>::on_field_impl(bh::field field, Text name, Text value, Code&)
 {
     if (has_head_) {
-        return; // a trailer must not pass for what a proxy has checked
+        return; // Ignore trailers, so that they cannot pose as headers that a proxy has checked.
     }
     String const key = String(std::string_view(name)).to_ascii_lowercase();
     std::string_view const text = value;

@@ -1,6 +1,6 @@
 #pragma once
-// MessageReader: one request or answer from bytes that come in pieces, with the parser of Beast. It
-// does no input or output, and any bytes are safe. One thread at a time uses it.
+// MessageReader parses one request or response incrementally with Boost.Beast. It does no I/O and
+// accepts any bytes. One thread may use it at a time.
 
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/version.hpp>
@@ -9,7 +9,7 @@
 
 namespace janus::detail {
 
-// Why bytes are no message, and what a server says to that.
+// A malformed message, with the status and the text that a server responds with.
 struct BadMessage {
     unsigned status;
     std::string why;
@@ -20,12 +20,14 @@ class MessageReader final : public boost::beast::http::basic_parser<is_request> 
 public:
     explicit MessageReader(HttpLimits const& limits);
 
-    // Gives how many it has used. It stops behind the head. Throws BadMessage.
+    // Returns the number of bytes consumed. Stops at the end of the head, so that the caller can
+    // inspect the head before the body is read. Throws BadMessage.
     std::size_t read(std::string_view bytes);
+    // Reports the end of the stream. Throws BadMessage if the message is incomplete.
     void read_end();
 
-    std::conditional_t<is_request, HttpRequest, HttpResponse> message; // without
-    std::string body;                                                  // what has come of this
+    std::conditional_t<is_request, HttpRequest, HttpResponse> message; // without its body
+    std::string body; // the part of the body that has been read and not yet taken
     int version = 11;
 
 private:

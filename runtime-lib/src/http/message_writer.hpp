@@ -1,5 +1,5 @@
 #pragma once
-// The bytes of requests and answers.
+// Helpers that serialize requests and responses.
 
 #include <janus/http.hpp>
 
@@ -7,41 +7,43 @@
 
 namespace janus::detail {
 
-// What follows the head of an answer in place of its body: a stream, or a socket.
+// What follows the head of a response instead of a buffered body: a stream or a socket.
 struct StreamedBody {
     HttpProducer produce = {};
-    std::optional<std::uint64_t> length = {}; // of the stream, if it is known
+    std::optional<std::uint64_t> length = {}; // length of the stream, if it is known
 
-    std::function<std::unique_ptr<Framing>(bool is_chunked)> framing = {}; // empty: a stream
+    // These members describe a socket. `framing` is empty for a stream.
+    std::function<std::unique_ptr<Framing>(bool is_chunked)> framing = {};
     SocketSettings settings = {};
     NetAccept accept = {};
 };
 
-// No header could smuggle in another one.
+// Returns whether all names are valid and no value has a line break, which could inject a header.
 bool are_valid_headers(HashMap<String, String> const& headers);
 bool is_one_line(std::string_view text);
-// In a list with commas, in any case.
+// Returns whether a comma-separated header contains the token, ignoring case.
 bool has_token(Option<String> const& header, std::string_view token);
-// A reason for the client, as plain text.
+// Returns a response that explains an error to the client in plain text.
 HttpResponse error_response(std::int64_t status, std::string const& why);
 
-// Without those that say where the body ends: that follows from the body.
+// Appends the headers except Content-Length and Transfer-Encoding, which depend on the body.
 void append_headers(std::string& out, HashMap<String, String> const& headers);
-// The last one if it is empty.
+// Appends one chunk of the chunked transfer coding. An empty part ends the body.
 void append_chunk(std::string& out, std::string_view part);
 
-// Keeps a second task out of something that waits. Throws NetFailure.
+// Sets `is_used` until the result is destroyed. Throws NetFailure if another task has set it.
 [[nodiscard]] AtExit claim_exclusive_use(std::atomic<bool>& is_used);
 
+// Writes the body of one response to its connection.
 class BodyWriter {
 public:
     BodyWriter(std::shared_ptr<Connection> const& connection, bool is_chunked, std::int64_t timeout)
         : connection_(connection), is_chunked_(is_chunked), timeout_(timeout)
     {}
 
-    // Throws NetFailure.
+    // Writes a part and waits until it has been sent. Throws NetFailure.
     static Task<> write(std::shared_ptr<BodyWriter> self, String part);
-    // False if somebody still writes.
+    // Ends the body. Returns false if a write has failed or is still running.
     bool end();
 
     std::atomic<bool> has_failed{false};

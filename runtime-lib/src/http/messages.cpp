@@ -1,4 +1,4 @@
-// What a handler takes from a request, and the answers that it can make.
+// Accessors of requests, and functions that build responses.
 
 #include <janus/encoding.hpp>
 #include <janus/http.hpp>
@@ -70,7 +70,8 @@ NetTask<> HttpBody::write(String const& part) const
 
 HttpResponse http_response(std::int64_t status, String const& body, String const& content_type)
 {
-    // Most answers have the type of the one before, and copies of a map share it.
+    // Most responses have the same content type as the previous one. Copies of a map share its
+    // storage, so caching the map saves an allocation.
     thread_local std::pair<String, HashMap<String, String>> last;
     if (last.first != content_type || last.second.is_empty()) {
         last = {content_type, {{"content-type", content_type}}};

@@ -13,7 +13,7 @@ namespace janus::detail {
 
 namespace {
 
-// Anybody may send a form, so the number of its fields is limited as in a URL-encoded one.
+// Forms are untrusted input, so the number of fields has the same limit as in URL-encoded forms.
 constexpr std::size_t max_parts = 10'000;
 
 // The line between two parts (RFC 2046, section 5.1.1), with the line breaks around it.

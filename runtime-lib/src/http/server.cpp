@@ -1,4 +1,4 @@
-// A server: its port, a task for each connection, and how it ends.
+// HttpServer: listening, starting a task for each connection, and shutting down.
 
 #include <janus/nursery.hpp>
 #include <janus/spawn.hpp>
@@ -23,7 +23,7 @@ Task<> cancel_later(Nursery connection_tasks)
     connection_tasks.cancel();
 }
 
-// For who was told to give up: it has as long as an actor that is to stop.
+// After a cancellation, gives the requests in progress the shutdown timeout of an actor to finish.
 Task<> finish_soon(Nursery connection_tasks)
 {
     Shield const shield;
@@ -59,7 +59,7 @@ Task<> serve_all(std::shared_ptr<HttpServer::State> server, HttpHandler handler,
     } catch (...) {
         interrupted = std::current_exception();
         serving->is_over = true;
-        // Somebody else may serve next, unless the program ends.
+        // Keep the port open for the next call of `serve`, unless the program is ending.
         detail::current_runtime().is_ending() ? server->acceptor->stop()
                                               : server->acceptor->wake_all();
     }

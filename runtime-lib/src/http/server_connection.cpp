@@ -14,9 +14,10 @@ namespace janus::detail {
 
 namespace {
 
-// Long, for few clients repeat a request that meets the end of it.
+// The idle timeout is long, because few clients retry a request that races with the close.
 constexpr std::int64_t max_idle_ms = 300'000;
-constexpr std::int64_t max_concurrent_bodies = 8; // of the largest size
+// All request bodies together may use this many times `max_body` bytes.
+constexpr std::int64_t max_concurrent_bodies = 8;
 
 [[gnu::noinline]] void append_date(std::string& out, Runtime& runtime)
 {
@@ -62,9 +63,11 @@ public:
             is_between_requests_ = false;
             if (connection_->unread().empty() &&
                 (connection_->fetch(), connection_->unread().empty())) {
-                co_return; // without a word: curl would take it for the answer to its next request
+                // Close without a response, because curl would take one as the response to its next
+                // request.
+                co_return;
             }
-            // Some clients send an empty line behind a body (RFC 9112, 2.2).
+            // Some clients send an empty line after a body (RFC 9112, section 2.2).
             if (connection_->unread().find_first_not_of("\r\n") == std::string_view::npos) {
                 connection_->consume(connection_->unread().size());
                 continue;
@@ -73,7 +76,8 @@ public:
             co_await exchanging;
             idle_since = runtime_.coarse_milliseconds();
             if ((is_between_requests_ = keeps_alive_ && server_.servings > 1)) {
-                co_return; // it is another one's turn
+                // Return the connection, so that the other calls of `serve` get their share.
+                co_return;
             }
         }
         if (connection_ != nullptr) {
@@ -127,7 +131,8 @@ private:
         }
     }
 
-    // In a `catch`. A handler that fails has failed one request.
+    // Logs the exception that is being handled, which fails only the current request. Throws
+    // Cancelled instead if this task is being cancelled.
     void report_handler() const
     {
         if (must_cancel(current_cell())) {
@@ -148,7 +153,8 @@ private:
         }
     }
 
-    // Each part has its deadline: a slow client is welcome, one byte a second is not.
+    // The deadline is renewed after each 64 KiB of the body. That admits slow clients, but not
+    // clients that hold the connection by sending a byte at a time.
     Task<HttpRequest> read_request()
     {
         MessageReader<true> reader(server_.limits);
@@ -210,7 +216,8 @@ private:
         }
     }
 
-    // False if that is more than all may hold together. A small one always has room.
+    // Records the size of this connection's request body. Returns false if the bodies of all
+    // connections exceed their shared limit. A body of at most 64 KiB is always admitted.
     bool reserve_body_bytes(std::int64_t size)
     {
         std::int64_t const more = size - std::exchange(reserved_body_bytes_, size);
@@ -219,7 +226,8 @@ private:
                std::cmp_less_equal(size, Connection::chunk_size);
     }
 
-    // With the body, if that is small. True if nothing is left to send.
+    // Writes the head, together with the body if that is small. Returns true if nothing is left to
+    // send.
     bool write_head(HttpResponse const& response)
     {
         StreamedBody const* const streamed_body = response.streamed_body.get();
@@ -261,7 +269,7 @@ private:
         HashMap<String, String> headers = response.headers;
         for (String const& cookie : response.set_cookies) {
             out.append("set-cookie: ").append(cookie.view()).append("\r\n");
-            // An answer that is passed on has them there too, in one line.
+            // A forwarded response also has its cookies in `headers`, merged into one line.
             if (headers.get("set-cookie").unwrap_or("").contains(cookie)) {
                 headers.remove("set-cookie");
             }
@@ -292,20 +300,21 @@ private:
                 }
             }
         } catch (...) {
-            if (!writer->has_failed.exchange(true)) { // else the client has left
+            // A failed write means that the client has left, which is not logged.
+            if (!writer->has_failed.exchange(true)) {
                 report_handler();
             }
         }
         if (connection_ != nullptr && !writer->end()) {
             keeps_alive_ = false;
-            if (is_http_1_0_) { // where an orderly end says that the body is whole
+            if (is_http_1_0_) { // In HTTP/1.0 an orderly close would mark the body as complete.
                 connection_->stream().abort();
             }
         }
     }
 
-    // To close with something unread would take the answer away from the client, so it closes
-    // first, unless it takes too long.
+    // Finishes sending and waits a limited time for the client to close. Closing with unread input
+    // would reset the connection, and the client could lose the response.
     Task<> close_gracefully()
     {
         connection_->stream().finish();
@@ -319,22 +328,22 @@ private:
     }
 
     std::shared_ptr<Serving> const serving_;
-    std::shared_ptr<Connection> connection_; // null once it is a socket
+    std::shared_ptr<Connection> connection_; // null once the connection has become a socket
     HttpServer::State& server_ = *serving_->server;
     Runtime& runtime_ = *current_cell().runtime;
     bool is_between_requests_ = true;
     bool owes_response_ = false;
 
-    // Of the last request.
+    // These members describe the latest request.
     String method_;
     String path_;
     String client_;
     std::int64_t reserved_body_bytes_ = 0;
-    bool is_http_1_0_ = false; // HTTP/1.0
+    bool is_http_1_0_ = false;
     bool is_head_ = false;
     bool has_no_length_ = false;
     bool keeps_alive_ = false;
-    bool is_chunked_ = false; // its answer
+    bool is_chunked_ = false; // whether the response is chunked
 };
 
 Task<> run_connection(std::unique_ptr<ServerConnection> connection)
@@ -342,7 +351,7 @@ Task<> run_connection(std::unique_ptr<ServerConnection> connection)
     try {
         auto running = connection->run();
         co_await running;
-    } catch (NetFailure const&) { // the client is gone, or as good as
+    } catch (NetFailure const&) { // The client has disconnected or timed out.
     }
 }
 

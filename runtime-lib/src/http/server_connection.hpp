@@ -1,6 +1,6 @@
 #pragma once
-// The task of one connection to a server: it reads a request, calls the handler, writes the answer,
-// and again.
+// The task that serves one connection. It repeatedly reads a request, calls the handler and writes
+// the response.
 
 #include <janus/http.hpp>
 
@@ -11,20 +11,21 @@ struct janus::HttpServer::State {
     std::shared_ptr<detail::Acceptor> const acceptor;
     HttpLimits const limits;
     detail::TrustedProxies const proxies;
-    std::atomic<std::int64_t> bodies{0}; // bytes of all that are held
-    std::atomic<int> servings{0};
+    std::atomic<std::int64_t> bodies{0}; // total bytes of the request bodies in memory
+    std::atomic<int> servings{0};        // number of running calls of `serve`
 };
 
 namespace janus::detail {
 
-// One call of `serve`.
+// The state of one call of `serve`.
 struct Serving {
     std::shared_ptr<HttpServer::State> const server;
     HttpHandler const handler;
     std::atomic<bool> is_over{false};
 };
 
-// If it ends between two requests, even before it has begun, the connection goes back to the port.
+// If the task ends between two requests, or is destroyed before it starts, the connection returns
+// to the acceptor's queue.
 Task<> serve_connection(std::shared_ptr<Serving> serving, std::shared_ptr<Connection> connection);
 
 } // namespace janus::detail

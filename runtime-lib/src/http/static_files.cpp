@@ -42,7 +42,8 @@ struct FileRange {
     std::int64_t first;
     std::int64_t end;
 
-    // False if it is no single range; then all is sent.
+    // Narrows the range to a Range header. Returns false, and keeps the whole file, unless the
+    // header is a single valid range.
     bool narrow(String const& header)
     {
         List<String> const ends =
@@ -62,7 +63,7 @@ struct FileRange {
         return true;
     }
 
-    // Blocks. Nothing if the file is no longer the same.
+    // Reads the next part, blocking the thread. Returns nothing if the file has changed.
     Option<String> next_part(FileSystem& files) const
     {
         auto const size = static_cast<std::size_t>(std::min(end - first, file_part));
@@ -90,7 +91,7 @@ Task<Result<void, Error>> send_file(FileRange range, HttpBody body)
     co_return ok;
 }
 
-// Blocks.
+// Blocks the thread.
 HttpResponse respond_with_file(FileSystem& files, std::string const& path,
                                HttpRequest const& request)
 {
@@ -129,7 +130,7 @@ HttpResponse respond_with_file(FileSystem& files, std::string const& path,
     return made.with_header("content-type", type_of_file(path));
 }
 
-// Blocks.
+// Blocks the thread.
 HttpResponse respond_from_folder(FileSystem& files, std::string path, HttpRequest const& request,
                                  String const& prefix)
 {
@@ -150,7 +151,8 @@ HttpResponse respond_from_folder(FileSystem& files, std::string path, HttpReques
         return error_response(405, "files can only be read").with_header("allow", "GET, HEAD");
     }
     bool const is_folder = files.kind(path) == FileKind::directory;
-    if (is_folder && !request.path.ends_with("/")) { // for the relative links of its page
+    if (is_folder && !request.path.ends_with("/")) {
+        // Add the slash, so that relative links in the index page resolve inside the directory.
         return http_redirect(request.query.is_empty() ? clean : clean + "?" + request.query, 301);
     }
     return respond_with_file(files, is_folder ? path + "/index.html" : path, request);

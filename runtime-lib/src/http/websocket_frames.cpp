@@ -70,7 +70,7 @@ public:
 
     void write(std::string& out, Outgoing const& message) const override
     {
-        if (message.is_text && !is_utf8(message.data)) { // every client would hang up
+        if (message.is_text && !is_utf8(message.data)) { // The peer would close on invalid UTF-8.
             return write(out, {as_utf8(message.data)});
         }
         unsigned const opcode = message.is_text ? text_frame : binary_frame;
@@ -96,7 +96,7 @@ public:
     }
 
 private:
-    // Of a frame's first byte.
+    // The opcodes and flags in the first byte of a frame.
     static constexpr unsigned text_frame = 1, binary_frame = 2, close_frame = 8, ping_frame = 9;
     static constexpr unsigned control_bit = 8, opcode_bits = 15, reserved_bits = 0x30,
                               compressed_bit = 0x40, final_bit = 0x80;
@@ -178,7 +178,7 @@ private:
 
     WebSocketParameters const parameters_;
     std::size_t const max_size_;
-    unsigned first_frame_byte_ = 0; // the first byte of the message under way
+    unsigned first_frame_byte_ = 0; // 0 between messages
     std::string message_;
 };
 

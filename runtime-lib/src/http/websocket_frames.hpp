@@ -5,6 +5,7 @@
 
 namespace janus::detail {
 
+// What the handshake has negotiated, and the size limit of a received message in bytes.
 struct WebSocketParameters {
     bool is_client = false;
     bool compresses = false;

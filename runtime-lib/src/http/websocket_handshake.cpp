@@ -1,4 +1,4 @@
-// How a request becomes a WebSocket, on either side.
+// The opening handshake of a WebSocket (RFC 6455, section 4), for servers and clients.
 
 #include <fmt/format.h>
 #include <openssl/sha.h>
@@ -52,7 +52,8 @@ bool is_same_origin(HttpRequest const& request, String const& origin)
            port_of(*page) == port_of(*own);
 }
 
-// A browser sends the user's cookies along from whichever page.
+// The origin must be checked, because a browser sends the user's cookies with a handshake that any
+// site's page has started.
 bool is_trusted(HttpRequest const& request, List<String> const& origins)
 {
     Option<String> const origin = request.header("origin");

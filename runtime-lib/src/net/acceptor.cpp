@@ -39,7 +39,7 @@ std::shared_ptr<Acceptor> Acceptor::open(std::int64_t port, String const& addres
 
 void Acceptor::accepted(std::unique_ptr<Stream> stream)
 {
-    if (stream == nullptr) { // all ports share the file handles
+    if (stream == nullptr) { // File descriptors have run out, and all ports share them.
         for (auto const& known : network_.acceptors()) {
             if (auto const other = known.lock(); other && other.get() != this) {
                 LockGuard const guard(other->lock_);
@@ -72,7 +72,7 @@ void Acceptor::accepted(std::unique_ptr<Stream> stream)
 
 bool Acceptor::evict_idle()
 {
-    constexpr std::int64_t grace = 50; // for a first request that is on its way
+    constexpr std::int64_t grace = 50; // milliseconds for the first request to arrive
     std::int64_t const before = network_.runtime.coarse_milliseconds() - grace;
     std::multimap<std::int64_t, std::shared_ptr<Connection>> idle;
     for (auto const& known : connections_) {

@@ -1,6 +1,7 @@
 #pragma once
-// Acceptor: a port, and the connections that wait there for somebody to serve them. Where there are
-// too many, or no file handles, those go that have been idle for longest. Any thread.
+// Acceptor owns a listening port and queues its connections until a task serves them. When the
+// connection limit is reached or file descriptors run out, it evicts the connections that have been
+// idle for the longest time. Any thread may use it.
 
 #include <deque>
 
@@ -17,18 +18,19 @@ public:
     ~Acceptor() { net_->stop_listening(bound_); }
 
     std::int64_t port() const { return port_; }
-    // Who has waited longest gets it. Null once it is stopped.
+    // Yields the next connection, or null once the acceptor has stopped. Waiting tasks are served
+    // in FIFO order.
     Task<std::shared_ptr<Connection>> next();
-    // For whoever serves next.
+    // Queues a new or returned connection for the next caller of `next`.
     void enqueue(std::shared_ptr<Connection> connection);
     void stop();
     bool is_stopped() const { return is_stopped_; }
-    // Their readers look again at what they wait for.
+    // Wakes the readers of all connections, so that they check their wait conditions again.
     void wake_all();
 
 private:
     void accepted(std::unique_ptr<Stream> stream);
-    // Under the lock. False if none is idle.
+    // Aborts a batch of idle connections. Returns false if none is idle. The caller holds `lock_`.
     bool evict_idle();
 
     Network& network_;

@@ -83,7 +83,8 @@ Task<bool> Connection::receive(Deadline deadline)
 Task<> Connection::sent(std::int64_t timeout_ms)
 {
     set_reader(&current_cell());
-    // A write may find out what no read does: behind the end, or while reading is paused.
+    // A write can detect a failure that no read reports, after the end of input or while reading is
+    // paused.
     auto const has_failed = [this] { return !stream_->failure().empty(); };
     for (bool is_sent = false; !is_sent;) {
         std::size_t const before = stream_->unsent();

@@ -1,6 +1,6 @@
 #pragma once
-// Connection: a Stream for those who run on workers. What comes is kept, up to 64 KiB, and wakes
-// the one cell that reads it. Any thread may write.
+// Connection adapts a Stream for actors and tasks. It buffers incoming bytes, pauses reading at 64
+// KiB, and wakes the one cell that reads from it. Any thread may write.
 
 #include <janus/detail/seams/net.hpp>
 
@@ -11,35 +11,40 @@ namespace janus::detail {
 class Connection {
 public:
     static constexpr std::size_t chunk_size = std::size_t{64} << 10;
-    static constexpr std::int64_t stall_timeout_ms = 2'000; // milliseconds
+    // A connection that makes no progress for this long counts as idle and may be evicted.
+    static constexpr std::int64_t stall_timeout_ms = 2'000;
 
     static std::shared_ptr<Connection> open(std::shared_ptr<Net> net,
                                             std::unique_ptr<Stream> stream);
 
     Stream& stream() const { return *stream_; }
     String const& address() const { return address_; }
-    // Also when all that was written has left.
+    // Wakes the reader. This happens when bytes arrive and when all written bytes have been sent.
     void wake_reader() const;
     void set_reader(Cell* cell) { reader_ = cell; }
 
-    // -- of its reader
-    // `fetch` would find bytes, or the end.
+    // Only the reader may call the following methods.
+
+    // Returns whether `fetch` would find new bytes or the end of the stream.
     bool has_input() const { return has_input_; }
-    // Adds to `unread`. False at the end.
+    // Moves the bytes that have arrived to `unread()`. Returns false at the end of the stream.
     bool fetch();
     std::string_view unread() const { return std::string_view(unread_).substr(consumed_bytes_); }
     void consume(std::size_t bytes);
-    // The other side sends no more, and why not, if it has not finished in order.
+    // Returns whether the peer has stopped sending. `failure` is empty after an orderly close.
     bool has_ended() const { return has_ended_; }
     std::string const& failure() const { return failure_; }
 
-    // These throw NetFailure. Waits and fetches; false at the end.
+    // Waits for input and fetches it. Yields false at the end of the stream. Throws NetFailure at
+    // the deadline.
     Task<bool> receive(Deadline deadline);
-    // Until the network has taken what was written. Each `chunk_size` has so many milliseconds.
+    // Waits until the operating system has accepted all written bytes. Throws NetFailure if the
+    // stream fails, or if less than `chunk_size` bytes leave within `timeout_ms`.
     Task<> sent(std::int64_t timeout_ms);
 
-    // Since when it has no request, or a stalled one; of a socket whose client has never sent
-    // a message, since when it has got nothing either. Closing it would lose nothing.
+    // The time since which closing this connection would lose nothing, or `no_deadline` while it is
+    // in use. An HTTP connection is idle between requests and while a request is stalled. A socket
+    // is idle only if its client has never sent a message and nothing is being sent to it.
     std::atomic<std::int64_t> idle_since{no_deadline};
 
 private:
@@ -55,7 +60,7 @@ private:
     Lock lock_;
     std::string arrived_;
     std::string unread_;
-    std::size_t consumed_bytes_ = 0; // of those
+    std::size_t consumed_bytes_ = 0; // length of the consumed prefix of `unread_`
 };
 
 } // namespace janus::detail

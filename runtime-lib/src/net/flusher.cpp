@@ -14,8 +14,8 @@ void Flusher::add(std::shared_ptr<Outbox> outbox)
     }
 }
 
-// It stands still during writes. Else a long pass would make the next one overdue, and leave the
-// actors no time to say more.
+// This clock excludes the time spent in writes. Otherwise a long pass would make the next one
+// overdue at once, and actors would have no time to fill a batch.
 std::int64_t Flusher::clock() const
 {
     return cell().runtime->elapsed_nanoseconds() - writing_;
@@ -42,7 +42,8 @@ Turn Flusher::work()
     constexpr std::int64_t max_delay_ns = 4'000'000;
     bool const is_active = has_more_.exchange(false, std::memory_order_relaxed);
     std::int64_t const now = clock();
-    // A few at a time, but not so few that other actors make them late.
+    // Write eight outboxes per turn, and then only those that are badly overdue, so that other
+    // actors can run without delaying the writes for too long.
     for (int written = 0; auto const outbox = dequeue(now - (written >= 8 ? 3 * max_delay_ns
                                                              : is_active  ? max_delay_ns
                                                                           : 0));

@@ -1,6 +1,6 @@
 #pragma once
-// Framing: how the messages of a socket lie in its bytes. It does no input or output, and any bytes
-// are safe to read. One thread reads; what is const is for any.
+// Framing converts between a socket's messages and its bytes. It does no I/O and accepts any bytes.
+// One thread may read at a time, and any thread may call the const methods.
 
 #include <optional>
 
@@ -8,7 +8,7 @@
 
 namespace janus::detail {
 
-// RFC 6455, section 7.4. Sockets of all kinds end with one.
+// The close codes of RFC 6455, section 7.4. Sockets of every kind report them.
 enum CloseCode : std::int64_t {
     normal_closure = 1'000,
     going_away = 1'001,
@@ -25,30 +25,30 @@ enum CloseCode : std::int64_t {
 struct Outgoing {
     std::string_view data;
     bool is_text = true;
-    std::string_view name = {}; // of a server-sent event
+    std::string_view name = {}; // `name` and `id` are used only by server-sent events
     std::string_view id = {};
-    bool is_framed = false; // already
+    bool is_framed = false; // whether `data` already includes its framing
 };
 
 class Framing {
 public:
     struct Step {
-        std::size_t used = 0; // 0 without an event: it needs more
+        std::size_t used = 0; // bytes consumed; 0 without an event means that more input is needed
         std::optional<NetEvent> event = {};
-        std::string reply = {}; // to be sent at once
+        std::string reply = {}; // bytes to send at once, such as a pong
     };
 
     virtual ~Framing() = default;
-    // Of some bytes, which begin with those that were not used the last time.
+    // Parses at most one message. `bytes` begins with what the previous call did not consume.
     virtual Step read(std::string_view bytes) = 0;
-    // The other side has finished, behind these.
+    // Handles the end of the stream. `rest` holds the bytes that were not consumed.
     virtual Step read_last(std::string_view rest);
-    // Bytes that it has used, of a message that is not whole yet.
+    // Returns the number of consumed bytes that are buffered for an incomplete message.
     virtual std::size_t unfinished() const { return 0; }
     virtual void drop_unfinished() {}
 
     virtual void write(std::string& out, Outgoing const& message) const = 0;
-    // Empty where there is no such thing.
+    // These return the bytes of a ping and of a close, or nothing if the framing has none.
     virtual std::string ping() const { return {}; }
     virtual std::string closing_bytes(NetEvent::Closed const&) const { return {}; }
 
@@ -64,12 +64,12 @@ protected:
     }
     static Step too_large(std::size_t max_size);
 
-    // The highest byte first.
+    // These read and write big-endian numbers.
     static std::uint64_t number_in(std::string_view bytes);
     static void append_number(std::string& out, std::uint64_t number, std::size_t bytes);
 };
 
-// Throws NetFailure if there is no such framing.
+// Throws NetFailure if the width of a length prefix is not between 1 and 8.
 std::unique_ptr<Framing> make_framing(NetFraming const& framing, std::int64_t max_message);
 
 } // namespace janus::detail

@@ -16,7 +16,7 @@ namespace janus::detail {
 
 namespace {
 
-// Node closes its idle connections after 5 s.
+// This must be shorter than the idle timeout of servers, which is 5 s in Node.js.
 constexpr std::int64_t max_pooled_ms = 3'000;
 
 std::shared_ptr<Net> net_of(Runtime& runtime)
@@ -27,7 +27,7 @@ std::shared_ptr<Net> net_of(Runtime& runtime)
     if (runtime.executor() != nullptr) {
         fail_with(NetError::not_simulable{});
     }
-    // The usual soft limit of 1,024 is there for `select`.
+    // Raise the limit of open files. The usual 1,024 only protects `select`, which we do not use.
     if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
         files.rlim_cur = files.rlim_max;
         ::setrlimit(RLIMIT_NOFILE, &files);
@@ -176,7 +176,8 @@ void Network::remove_socket(Address cell)
     }
 }
 
-// In batches, so that the clients do not all come to the next node in the same instant.
+// Closes the sockets in batches, so that their clients do not all reconnect to another node at
+// once.
 void Network::close_sockets()
 {
     constexpr std::int64_t pause = 20;

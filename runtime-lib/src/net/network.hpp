@@ -1,6 +1,6 @@
 #pragma once
-// Network: what the sockets of one node share: its Net, the certificates of clients, and
-// connections that are kept for their next request. Any thread, unless it waits.
+// Network holds what the sockets of one node share: the Net, the client certificates and the pool
+// of idle HTTP connections. Any thread may use it, but only an actor or a task may call `dial`.
 
 #include <map>
 
@@ -17,25 +17,26 @@ class Flusher;
 struct Destination {
     std::string host;
     std::int64_t port = 0;
-    std::string tls; // the folder; empty: none
+    std::string tls; // the certificate folder, or empty for plain TCP
 
     friend auto operator<=>(Destination const&, Destination const&) = default;
 };
 
 class Network final : public NodeNetwork {
 public:
-    // That of the running actor's node, started at the first call. Throws NetFailure.
+    // Returns the network of the running actor's node, and starts it on first use. Throws
+    // NetFailure.
     static Network& of_this_node();
     explicit Network(Runtime& node_runtime);
 
     // Throws NetFailure and ClusterError.
     Task<std::shared_ptr<Connection>> dial(Destination to, Deadline deadline);
-    // For a few seconds.
+    // Puts a connection into the pool for a few seconds.
     void keep(Destination const& to, std::shared_ptr<Connection> connection);
-    // Null if there is none.
+    // Takes a connection from the pool, or returns null if there is none.
     std::shared_ptr<Connection> reuse(Destination const& to);
 
-    // Null in a simulation.
+    // Returns the flusher for a new socket, or null in a simulation.
     Flusher* next_flusher();
     void add_acceptor(std::weak_ptr<Acceptor> acceptor);
     std::vector<std::weak_ptr<Acceptor>> acceptors();
@@ -44,7 +45,7 @@ public:
     void close_sockets() override;
     void stop() override;
 
-    // A simulation has no TLS: its bytes would differ from run to run.
+    // Returns false in a simulation, which skips TLS because its bytes would differ between runs.
     bool is_real() const { return runtime.sockets == nullptr; }
     Warn warning() const;
 
@@ -65,7 +66,8 @@ private:
     std::map<std::uint32_t, Address> sockets_;
 };
 
-// Other machines must not learn what a grain's earlier turns may yet fail to store.
+// Waits until the running grain's earlier turns are committed, so that other machines cannot
+// observe state that may still be lost.
 Task<> wait_for_earlier_commits();
 /// Logs that a handler or an accept function has failed. `what` is the subject of the sentence,
 /// such as "http: the handler of GET /".

@@ -19,7 +19,7 @@ void Outbox::send(Outgoing const& message)
         sizes_.push_back(bytes_.size() - before);
     }
     bool const waits = settings.slow == NetSlow::wait && is_full();
-    if (waits) { // as for a mailbox that is full
+    if (waits) { // Apply the same backpressure as a full mailbox does.
         cell_.cell->backlog = one_message * MailboxLimits().messages;
         pause_before_next_message(cell_);
     }
@@ -64,13 +64,14 @@ void Outbox::write_if_possible()
 
 void Outbox::on_full()
 {
-    // A sender that is told to wait may not: it is in a loop, or others wait for it.
+    // Backpressure cannot pause a sender that is in a loop or that other actors wait for, so even
+    // `wait` needs a hard limit.
     constexpr std::size_t max_excess = std::size_t{64} << 20;
     auto const limit = static_cast<std::size_t>(std::max<std::int64_t>(settings.outbox, 0));
     if (connection_->stream().unsent() == 0) {
-        write_out(); // the other side is not slow, the socket's turn is
+        write_out(); // The peer is keeping up, and only the flush is late.
     } else if (settings.slow == NetSlow::drop_oldest) {
-        // A quarter at a time, since the rest must move.
+        // Free a quarter of the queue at a time, because erasing moves the remaining bytes.
         std::size_t dropped = 0;
         auto next = sizes_.begin();
         while (bytes_.size() - dropped > limit - limit / 4) {
@@ -92,7 +93,8 @@ void Outbox::write_out()
     if (!bytes_.empty()) {
         connection_->stream().write(bytes_);
         unsent_ += bytes_.size();
-        if (connection_->idle_since != no_deadline) { // who only listens is not idle
+        if (connection_->idle_since != no_deadline) {
+            // A client that only receives does not count as idle while data is sent to it.
             connection_->idle_since = now_milliseconds(*cell_.cell) + Connection::stall_timeout_ms;
         }
     }

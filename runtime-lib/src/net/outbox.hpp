@@ -1,6 +1,6 @@
 #pragma once
-// Outbox: the side of a socket that its handles share. What they send gathers here until a
-// Flusher takes it, so that many messages leave in one write. Any thread.
+// Outbox is the send queue of a socket, shared by all of its handles. Messages collect here until a
+// Flusher writes them, so that many messages leave in one system call. Any thread may use it.
 
 #include "net/connection.hpp"
 #include "net/flusher.hpp"
@@ -11,12 +11,12 @@ namespace janus::detail {
 struct SocketSettings {
     NetSlow slow = NetSlow::close;
     std::int64_t outbox = default_outbox;
-    std::int64_t idle = 0; // without a byte from the other side; 0 is no limit
-    std::int64_t ping = 0; // likewise
+    std::int64_t idle = 0; // milliseconds without input until the socket closes, or 0 for never
+    std::int64_t ping = 0; // milliseconds without input until a ping is sent, or 0 for never
     bool half_open = false;
-    bool was_accepted = false; // not dialled
+    bool was_accepted = false; // true on the server's side
     String protocol = {};
-    String address = {}; // of the client behind a proxy; if empty, the connection's address counts
+    String address = {}; // the client behind a proxy, or empty to use the connection's address
 };
 
 class Outbox : public std::enable_shared_from_this<Outbox> {
@@ -29,19 +29,21 @@ public:
     {}
 
     void send(Outgoing const& message);
-    // Nothing more is sent after these. The first reason counts.
+    // Each of these three ends sending. If several give a reason, the first one is reported.
     void close(NetEvent::Closed reason);
     void abort(NetEvent::Closed reason);
     void finish();
     bool is_open() const { return is_open_; }
-    // False: the running cell is woken when it is.
+    // Returns whether all data has been sent. If not, the running cell is woken once it has been.
     bool is_sent();
 
-    // Else the socket's cell does, when the stream has room.
+    // Writes the queue unless the stream has unsent bytes, in which case the socket's cell writes
+    // it later.
     void write_if_possible();
 
-    // -- for the socket's cell
-    // It has something that the stream would take, or news.
+    // Only the socket's cell calls the following methods.
+
+    // Returns whether `flush` has something to write or a change of state to report.
     bool is_due();
     /// Sends a frame that the peer has asked for, such as a pong, ahead of the queued messages.
     /// While the stream is congested the replies wait here. If they exceed 64 KiB, the older ones
@@ -49,13 +51,13 @@ public:
     void send_reply(std::string_view frame);
     /// Sends a ping, unless the stream is congested and the peer could not see the ping anyway.
     void send_ping();
-    // Gives the reason if it was closed.
+    // Writes the queue if the stream is ready. Returns the reason if the socket has been closed.
     std::optional<NetEvent::Closed> flush();
-    // The other side has sent a whole message: it is never closed to make room.
+    // Exempts the connection from eviction, because the peer has sent a complete message.
     void on_message_received();
-    // Of the bytes that the other side had yet to take at the last call, it has taken some.
+    // Returns whether the peer had a backlog at the previous call and has read some of it since.
     bool has_drained();
-    // The cell ends.
+    // Releases the connection when the cell ends.
     void detach();
 
     std::unique_ptr<Framing> const framing;
@@ -63,7 +65,7 @@ public:
     String const address;
 
 private:
-    // All under the lock.
+    // The caller of these methods holds `lock_`.
     bool is_full() const { return std::cmp_greater(bytes_.size(), settings.outbox); }
     bool is_congested() const { return connection_->stream().unsent() >= Connection::chunk_size; }
     void write_out();
@@ -71,14 +73,14 @@ private:
     void end(std::optional<NetEvent::Closed> reason, bool at_once);
 
     Address const cell_;
-    Flusher* const flusher_; // null: the cell writes at once
+    Flusher* const flusher_; // null if the cell writes at once
     Lock lock_;
     std::shared_ptr<Connection> connection_;
     std::string replies_; // control frames that wait for a congested stream
     std::string bytes_;
-    std::vector<std::size_t> sizes_; // of its messages, if those may be dropped
-    std::vector<Cell*> waiting_;
-    std::size_t unsent_ = 0; // at that call, and all that was written since
+    std::vector<std::size_t> sizes_; // sizes of the queued messages, kept only for `drop_oldest`
+    std::vector<Cell*> waiting_;     // cells that wait in `NetSocket::flush`
+    std::size_t unsent_ = 0; // the backlog at the last `has_drained`, plus the bytes written since
     bool had_backlog_ = false;
     std::optional<NetEvent::Closed> reason_;
     std::atomic<bool> is_open_{true};

@@ -12,7 +12,7 @@ namespace {
 
 constexpr ActorKind socket_kind{"socket", MailboxLimits()};
 
-// The events that the owner has not handled yet. Each asks for an acknowledgement.
+// The flow-control window, which counts the events that the owner has not acknowledged yet.
 struct Window {
     static constexpr std::size_t max_events = 16;
     static constexpr std::size_t max_bytes = Connection::chunk_size;
@@ -74,7 +74,7 @@ public:
         network_.remove_socket(address_of(cell()));
     }
 
-    // Nobody: the accept function has failed.
+    // `owner` is the null address if the accept function has failed.
     void set_owner(Address owner, bool ends_with_socket)
     {
         owner_ = owner;
@@ -145,8 +145,8 @@ private:
     enum class Stage : std::uint8_t {
         unowned,
         open,
-        closing,  // until the owner has handled `Closed`
-        lingering // to close with something unread would take ours away from the other side
+        closing,  // waiting for the owner to handle `Closed`
+        lingering // discarding input, because a close with unread input could lose our last output
     };
     static constexpr std::int64_t close_timeout_ms = 30'000;
 
@@ -157,7 +157,7 @@ private:
         arm(timer_, cell(), due);
     }
 
-    // A client that never stops must not keep the worker.
+    // Yields when the turn's budget is spent, so that a busy client cannot monopolize the worker.
     Turn yield_if_due()
     {
         Worker* const worker = current().worker;
@@ -201,7 +201,8 @@ private:
         window_->is_watched = stage_ != Stage::open || window_->is_full();
     }
 
-    // Whole messages that wait for the owner do not count, nor do small ones.
+    // Charges an incomplete message to the node's memory limit, and closes the sockets that this
+    // evicts. Complete messages that wait for the owner and small messages are not charged.
     void hold_unfinished()
     {
         std::size_t const bytes =
@@ -247,7 +248,9 @@ private:
         post_unlimited(owner_, envelope);
     }
 
-    // The other side is not silent while nobody listens, nor while it reads its way to a ping.
+    // Closes an idle socket or sends a ping, and sets the timer. The peer does not count as idle
+    // while the full window keeps us from reading, or while it reads a backlog that delays our
+    // ping.
     void check_idle_and_ping()
     {
         auto const& settings = outbox_->settings;
@@ -290,7 +293,8 @@ private:
 
     void owner_has_ended(ExitReason const& how)
     {
-        // One that was gone before it could be watched has most likely just said its word.
+        // `noproc` is not a failure, because an owner that ended before the monitor was set up has
+        // most likely just finished its work.
         bool const has_failed = owner_.cell == nullptr ||
                                 (how.is_abnormal() && how != ExitReason{ExitReason::noproc{}});
         if (stage_ == Stage::open) {
@@ -314,7 +318,7 @@ private:
         set_timer(now() + 1'000);
     }
 
-    // It waits for as long as the other side reads.
+    // Lingering continues as long as the peer makes progress in reading.
     bool has_finished_lingering(bool timer_fired)
     {
         std::size_t const unsent = connection_->stream().unsent();
@@ -337,8 +341,8 @@ private:
     Address owner_;
     Stage stage_ = Stage::unowned;
     bool stops_owner_ = false;
-    bool has_unread_ = true; // which may hold a message
-    bool is_at_end_ = false; // of what comes
+    bool has_unread_ = true; // whether the unread bytes may hold a complete message
+    bool is_at_end_ = false; // whether the input has ended
     std::int64_t last_activity_ = 0;
     std::size_t unsent_ = 0;
     UnfinishedMessages::MessageId unfinished_ = 0;
@@ -362,7 +366,7 @@ Task<NetSocket> open_socket(std::shared_ptr<Connection> connection,
 
     Address owner;
     AtExit const hand_over(nullptr, [&](void*) {
-        // An actor that was spawned for one client would else stay for ever.
+        // An actor that was spawned for one client must stop with the socket, or it would leak.
         bool const is_new = owner.cell != nullptr && !owner.is_grain() &&
                             owner.cell->owner == Owner::nobody &&
                             static_cast<std::int32_t>(owner.number - own.number) > 0;

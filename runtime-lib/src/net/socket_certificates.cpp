@@ -44,7 +44,7 @@ std::shared_ptr<Certificates> server_certificates(std::string const& folder, War
             SSL_CTX_set_verify(made.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT,
                                nullptr);
         }
-        // Without one, a client with a certificate could not come back.
+        // Without a session id context, a client with a certificate cannot resume its session.
         unsigned char const name[] = "janus";
         SSL_CTX_set_session_id_context(made.get(), name, sizeof name);
         return made;

@@ -30,7 +30,7 @@ void send_to(std::shared_ptr<Outbox> const& outbox, Outgoing const& message)
     if (current().effects == nullptr || outbox == nullptr) {
         return outbox ? outbox->send(message) : void();
     }
-    std::string framed; // now, for it may panic
+    std::string framed; // Frame the message now, so that a panic reaches the sender.
     outbox->framing->write(framed, message);
     as_effect(outbox, [framed](Outbox& later) { later.send({.data = framed, .is_framed = true}); });
 }
@@ -48,7 +48,7 @@ struct Listening {
 Task<> accept_connection(std::shared_ptr<Listening const> port,
                          std::shared_ptr<Connection> connection)
 {
-    // No actor is made for who fails the handshake.
+    // Wait for the TLS handshake first, so that no actor is spawned for a client that fails it.
     connection->set_reader(&current_cell());
     connection->idle_since = now_milliseconds(current_cell());
     WaitUntil handshake(deadline_in(10'000), [&] {
@@ -94,7 +94,8 @@ Task<> accept_loop(std::shared_ptr<Listening const> port)
 Task<NetListener> listen_with(std::function<Listening*()> open)
 {
     std::shared_ptr<Listening const> const port(open());
-    make_framing(port->framing, 0); // or fails now
+    // Report an invalid framing now instead of at the first connection.
+    make_framing(port->framing, 0);
     spawn_sharing_task([port] { return accept_loop(port); });
     co_return NetListener(port->acceptor);
 }

@@ -1,6 +1,7 @@
 #pragma once
-// UnfinishedMessages: the memory that all sockets of a node hold for messages which have come in
-// part. Beyond a limit those go that began first, so who stalls cannot keep others out. Any thread.
+// UnfinishedMessages limits the memory that the sockets of a node use for partly received messages.
+// Above the limit the oldest messages are evicted, so that stalled clients cannot lock out the
+// others. Any thread may use it.
 
 #include <map>
 #include <utility>
@@ -14,10 +15,11 @@ namespace janus::detail {
 
 class UnfinishedMessages {
 public:
-    // Of one message; 0 is none.
+    // Identifies a partly received message. 0 means none.
     using MessageId = std::uint64_t;
 
-    // Gives the sockets that must be closed now. One message may be of any size.
+    // Records the size of a message, and assigns its id if that is 0. Returns the sockets that the
+    // caller must close. A single message may exceed the limit.
     std::vector<Address> hold(MessageId& message_id, Address socket, std::size_t bytes)
     {
         constexpr std::size_t max_total_bytes = std::size_t{128} << 20;

@@ -1,5 +1,5 @@
 #pragma once
-// How an actor or a task waits for the network, without holding a worker.
+// Helpers with which an actor or a task waits for the network without blocking a worker.
 
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/message/suspend.hpp>
@@ -11,7 +11,7 @@
 
 namespace janus::detail {
 
-// Milliseconds of the runtime's clock.
+// A point in time, in milliseconds of the runtime's clock.
 using Deadline = std::int64_t;
 inline constexpr Deadline no_deadline = TimerWheel::never;
 
@@ -26,8 +26,8 @@ inline Deadline deadline_in(std::int64_t time_ms)
     return current_cell().runtime->instant_after(clamped_milliseconds(time_ms));
 }
 
-// Awaited, it gives false at the deadline, and throws Cancelled. Who makes `holds` true wakes the
-// cell.
+// Waits until `holds` returns true. Yields false at the deadline, and throws Cancelled if the
+// waiter is cancelled. The code that makes the condition true must wake the cell.
 template <class F> class [[nodiscard]] WaitUntil : Waiter {
 public:
     WaitUntil(Deadline deadline, F holds)
@@ -65,10 +65,10 @@ private:
     Timer timer_;
 };
 
-// Its deleter also runs in a coroutine that is destroyed where it waits.
+// A scope guard. Its deleter also runs when a suspended coroutine is destroyed.
 using AtExit = std::shared_ptr<void>;
 
-// Ends a step on the network. Public functions make a result of it, see `as_result`.
+// Thrown when a network operation fails. Public functions convert it with `as_result`.
 struct NetFailure {
     NetError error;
 };
@@ -97,9 +97,9 @@ template <class T> NetTask<T> as_result(Task<T> step)
         co_return failure.error;
     } catch (Cancelled const&) {
         throw;
-    } catch (EscapedError const& escaped) { // of an accept function
+    } catch (EscapedError const& escaped) { // An accept function has failed.
         co_return NetError{NetError::Failed{error_with_details(escaped.error())}};
-    } catch (ClusterError const& error) { // of an address or of certificates
+    } catch (ClusterError const& error) { // An address or a certificate is unusable.
         co_return NetError{NetError::Failed{String(error.what()).replace("\n", ". ")}};
     }
 }

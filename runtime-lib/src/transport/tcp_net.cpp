@@ -44,7 +44,7 @@ std::string text_of(tcp::endpoint const& at)
                           std::to_string(at.port()));
 }
 
-// Shared by a stream and the operations under way; the last of them closes it.
+// A stream and its pending operations share this object, and the last owner closes the socket.
 class TcpConnection : public std::enable_shared_from_this<TcpConnection> {
 public:
     TcpConnection(tcp::socket socket, PeerKind peer_kind)
@@ -52,7 +52,7 @@ public:
     {
         if (peer_kind == PeerKind::nodes) {
             platform::limit_retransmission(handle_, retransmission_timeout);
-        } else { // a client may read slowly, but its machine must be there
+        } else { // A client may read slowly, so only check that its machine is alive.
             platform::enable_keepalive(handle_, keepalive_idle, keepalive_interval);
         }
         set(IPPROTO_TCP, TCP_NODELAY, 1);
@@ -78,7 +78,8 @@ public:
         unsent_ += bytes;
     }
 
-    // The mark keeps the network's thread asleep meanwhile.
+    // Busy-polls for input. The raised low-water mark keeps the network thread from waking
+    // meanwhile.
     bool poll(std::function<bool()> const& should_continue)
     {
         set(SOL_SOCKET, SO_RCVLOWAT, 4'096);
@@ -90,7 +91,7 @@ public:
         return receive() || has_come;
     }
 
-    // Ends the read that waits.
+    // Ends the pending read.
     void close()
     {
         is_closed_.store(true, std::memory_order_release);
@@ -168,11 +169,11 @@ private:
         }
     }
 
-    // False if nothing has come.
+    // Passes the available bytes or the end of the stream on. Returns false if there was neither.
     bool receive()
     {
         LockGuard const guard(read_lock_);
-        std::array<char, 131'072> buffer; // not the connection's: most are idle
+        std::array<char, 131'072> buffer; // on the stack, because most connections are idle
         auto const got = ::recv(handle_, buffer.data(), buffer.size(), MSG_DONTWAIT);
         if ((got < 0 && (errno == EAGAIN || errno == EINTR)) ||
             (got > 0 ? is_closed_.load(std::memory_order_acquire) : is_closed_.exchange(true))) {
@@ -185,7 +186,8 @@ private:
         return true;
     }
 
-    // How many are gone; all, if the connection is: its reader learns of that.
+    // Returns the number of bytes sent. After a failure all bytes count as sent, and the reader is
+    // told of the error.
     std::size_t send(std::string_view bytes)
     {
         auto const sent = ::send(handle_, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
@@ -228,9 +230,9 @@ private:
 
     Lock lock_;
     std::string unsent_;
-    std::size_t sent_bytes_ = 0; // of those
+    std::size_t sent_bytes_ = 0; // length of the prefix of `unsent_` that has been sent
     bool is_paused_ = false;
-    bool is_read_suspended_ = false; // no read waits
+    bool is_read_suspended_ = false; // no read is pending
     bool finishes_ = false;
 };
 
@@ -346,7 +348,7 @@ public:
     }
 
 private:
-    // Workers are woken once for all that has come.
+    // Runs a batch of handlers, so that each worker is woken only once for all of their events.
     bool run_some()
     {
         WakeBatch const together;
@@ -360,9 +362,10 @@ private:
     {
         acceptor->async_accept([=, this](error_code error, tcp::socket socket) {
             if (error == asio::error::invalid_argument || (error && !acceptor->is_open())) {
-                return; // it listens no more
+                return; // The port has been closed.
             }
-            // Without a free handle it fails even if nobody waits, and would again at once.
+            // Without a free file descriptor, accept fails even if no client is waiting. So check
+            // for a client, and back off before the next attempt.
             pollfd waiting{acceptor->native_handle(), POLLIN, 0};
             if (!error || ::poll(&waiting, 1, 0) == 1) {
                 accepted(error ? nullptr

@@ -1,23 +1,25 @@
 #pragma once
-// The real network: TCP, with a thread of its own. Addresses are `host:port` or `[::1]:port`. A
-// write goes out on its caller's thread if the socket takes it.
+// The real network: TCP with one background thread. Addresses have the form `host:port` or
+// `[::1]:port`. A write is sent on the caller's thread if the kernel's buffer has space.
 
 #include <janus/detail/seams/net.hpp>
 
 namespace janus::detail {
 
-// Nodes answer soon, or count as gone.
+// Selects the timeouts. A cluster node that does not respond soon counts as failed, whereas other
+// hosts may be slow.
 enum class PeerKind : std::uint8_t { nodes, any_host };
 
-// It outlives its streams.
+// The Net must outlive its streams.
 std::unique_ptr<Net> open_tcp_net(PeerKind peer_kind);
 
 std::string joined_address(std::string const& host, std::string const& port);
-// Host and port; the port is empty if it is no such address.
+// Returns the host and the port. Both are empty if the address is malformed.
 std::pair<std::string, std::string> split_address(std::string const& address);
-// Of an address that `listen` gave.
+// `address` must be a result of `Net::listen`.
 bool is_loopback(std::string const& address);
-// The same as others can dial it: for "any", POD_IP or the address on the default route.
+// Returns an address that other machines can dial. A wildcard host is replaced by `POD_IP`, or else
+// by the local address of the default route. Throws ClusterError if there is neither.
 std::string reachable_address(std::string const& address);
 
 } // namespace janus::detail

@@ -1,7 +1,7 @@
 #pragma once
-// Mutual TLS 1.3 over another Net. Both sides show a certificate of the folder's authority that
-// names `spiffe://DOMAIN/janus/CLUSTER`. A new connection reads the files again if they have
-// changed.
+// Mutual TLS 1.3 over another Net. Both sides present a certificate that is signed by the folder's
+// authority and names `spiffe://DOMAIN/janus/CLUSTER`. The files are reloaded for a new connection
+// if they have changed.
 
 #include <janus/detail/seams/net.hpp>
 
@@ -10,10 +10,11 @@ namespace janus::detail {
 struct TlsSettings {
     std::string folder; // see TlsFolder
     std::string cluster;
-    std::function<void(std::string line)> warn; // on the network's thread
+    std::function<void(std::string line)> warn; // called on the network thread
 };
 
-// `plain` outlives it. Throws ClusterError if the files would not get this node admitted.
+// `plain` must outlive the result. Throws ClusterError if other nodes would reject this node's
+// certificate.
 std::unique_ptr<Net> open_tls_net(Net& plain, TlsSettings settings);
 
 } // namespace janus::detail

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t record_size = 16'384;
 
-// One thread reads while another writes, and OpenSSL allows neither that nor two of one kind.
+// Serializes access to a session with a lock, because OpenSSL allows no concurrent calls on one.
 class TlsSession {
 public:
     TlsSession(std::unique_ptr<Stream> stream, SSL* ssl)
@@ -33,7 +33,7 @@ public:
         flush();
     }
 
-    // False: the stream is over, behind `text`.
+    // Appends the plaintext to `text`. Returns false if the stream ends after that plaintext.
     bool decrypt(std::string_view piece, std::string& text)
     {
         LockGuard const guard(lock_);
@@ -61,12 +61,12 @@ public:
     std::unique_ptr<Stream> const plain;
     std::function<void(std::string, long)> refused;
     std::function<void()> all_sent;
-    std::string failure; // once it
+    std::string failure; // valid once `has_failed` is set
     std::atomic<bool> has_failed{false};
     std::atomic<bool> is_established{false};
 
 private:
-    // A few records at a time, since OpenSSL's buffer never shrinks.
+    // Encrypts a few records at a time, because OpenSSL's buffer never shrinks.
     void flush()
     {
         std::string const text = is_established ? std::exchange(unsent_, {}) : "";
@@ -96,7 +96,7 @@ private:
 
     Lock lock_;
     std::unique_ptr<SSL, void (*)(SSL*)> const ssl_;
-    std::string unsent_; // until the other side has proved who it is
+    std::string unsent_; // plaintext that waits for the handshake to finish
     bool finishes_ = false;
 };
 
@@ -107,7 +107,7 @@ public:
     void read(Received received) override
     {
         std::string nothing;
-        session_->decrypt({}, nothing); // who has dialled says hello
+        session_->decrypt({}, nothing); // On the client's side this sends the ClientHello.
         session_->plain->read(
             [open = std::weak_ptr(session_), received](std::string_view piece) mutable {
                 if (auto const session = open.lock();
@@ -131,7 +131,7 @@ public:
     }
     void finish() override { session_->write({}, true); }
     void abort() override { plain().abort(); }
-    // Many clients leave without a close_notify, so that is none.
+    // A missing close_notify is not a failure, because many clients omit it.
     std::string failure() override
     {
         return session_->has_failed ? session_->failure : plain().failure();

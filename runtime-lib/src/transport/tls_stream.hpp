@@ -1,5 +1,5 @@
 #pragma once
-// TLS over another Stream. Any thread.
+// TLS over another Stream. Any thread may use it.
 
 #include <openssl/types.h>
 
@@ -7,8 +7,9 @@
 
 namespace janus::detail {
 
-// Takes `session` over, which knows its side. `refused` hears why a handshake or a record has
-// failed, with the verdict on the other side's certificate.
+// Takes ownership of `session`, which must already be in the connect or accept state. When the
+// handshake or a record fails, `refused` is called with the reason and with OpenSSL's verification
+// result for the peer's certificate.
 std::unique_ptr<Stream> secure(std::unique_ptr<Stream> plain, SSL* session,
                                std::function<void(std::string why, long verdict)> refused = {});
 

@@ -1,6 +1,7 @@
 #pragma once
-// The built-in functions of Janus in the manner of C: 1 and 0 for yes and no, -1 for none, numbers
-// as handles. A wrong handle panics with P001. Any thread may call them.
+// Janus's C-style built-in functions. They return 1 for true, 0 for false and -1 for failure, and
+// use integers as handles. `vector_get` and `vector_set` panic with P001 for an invalid handle or
+// index. Any thread may call them.
 
 #include <cstdint>
 
@@ -22,10 +23,10 @@ std::int32_t str_is_empty(String const& text);
 std::int32_t str_char_count(String const& text);
 std::int32_t str_is_valid_utf8(String const& text);
 
-// At most the first `length` bytes; none if it is negative.
+// Returns at most the first `length` bytes, and an empty string if `length` is negative.
 String first_bytes(String const& text, std::int64_t length);
 
-// One of the functions here, called as in C: with the length of each text behind it.
+// These adapters implement the overloads in which each string is followed by its length.
 template <auto function> auto with_length(String const& text, std::int64_t length)
 {
     return function(first_bytes(text, length));
@@ -36,7 +37,7 @@ auto with_lengths(String const& a, std::int64_t a_length, String const& b, std::
     return function(first_bytes(a, a_length), first_bytes(b, b_length));
 }
 
-// Handles of strings are the strings.
+// A string serves as its own handle.
 String string_create(String const& text);
 String string_concat(String const& a, String const& b);
 std::int64_t string_length(String const& text);
@@ -58,25 +59,25 @@ Task<std::int32_t> time_sleep_seconds(std::int64_t seconds);
 Task<std::int32_t> fs_exists(String path);
 Task<std::int32_t> fs_is_directory(String path);
 Task<std::int32_t> fs_is_file(String path);
-// -1 if there is no such file.
+// Yields -1 if there is no such file.
 Task<std::int64_t> fs_file_size(String path);
-// A handle of the folder's content as it is now; -1 if it cannot be read.
+// Yields a handle of a snapshot of the directory, or -1 if the directory cannot be read.
 Task<std::int32_t> fs_dir_open(String path);
-// 1: there is an entry; 0: no more; -1: no such handle.
+// Advances to the next entry. Returns 1 on success, 0 at the end, and -1 for an invalid handle.
 std::int32_t fs_dir_next(std::int32_t directory);
-// Of the entry the last `fs_dir_next` reached.
+// These three functions describe the entry that the last `fs_dir_next` reached.
 String fs_dir_entry_name(std::int32_t directory);
 std::int32_t fs_dir_entry_name_len(std::int32_t directory);
 std::int32_t fs_dir_entry_is_dir(std::int32_t directory);
 std::int32_t fs_dir_close(std::int32_t directory);
 String fs_getcwd();
 String fs_path_join(String const& a, String const& b);
-// With its dot; empty if there is none.
+// Returns the extension with its dot, or an empty string.
 String fs_path_extension(String const& path);
 String fs_path_basename(String const& path);
 String fs_path_dirname(String const& path);
 
 } // namespace janus
 
-// For modules that declare it themselves: `extern func janus_print_int(x: i32)`. A line.
+// Prints a number and a newline, for modules that declare `extern func janus_print_int(x: i32)`.
 extern "C" void janus_print_int(std::int32_t number);
