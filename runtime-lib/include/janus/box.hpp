@@ -1,8 +1,5 @@
 #pragma once
-// Box<T>: a T on the heap, for types that contain themselves. A value: copies are independent and
-// share their content until one changes, so a list grows by one in constant time. Compares and
-// prints as its content. A default box is empty, for what is about to be filled. Copies may live in
-// different threads.
+// Heap storage for recursive types.
 
 #include <compare>
 #include <utility>
@@ -12,18 +9,25 @@
 
 namespace janus {
 
+/// Holds a `T` on the heap, so that a type can contain itself. A box is a copy-on-write value:
+/// copying takes constant time, and copies may be used by different threads. It compares and prints
+/// like its content.
 template <class T> class Box {
 public:
     using value_type = T;
 
+    /// Creates an empty box, which must be assigned before it is read.
     Box() = default;
-    // Around a default value. A function, as `T` may be incomplete where a field begins with it.
+    /// Returns a box with a default `T`. Field initializers call it where `T` is still incomplete.
     static Box of_default() { return Box(T{}); }
 
+    /// Creates a box that holds `value`.
     Box(T const& value) : content_(value) {}
     Box(T&& value) : content_(std::move(value)) {}
 
+    /// Returns whether the box has a content.
     explicit operator bool() const { return content_.get() != nullptr; }
+    /// Returns the content. The non-const overloads first copy a content that is shared.
     T& operator*() { return content_.own(); }
     T const& operator*() const { return *content_.get(); }
     T* operator->() { return &content_.own(); }

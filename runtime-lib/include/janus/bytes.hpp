@@ -1,7 +1,5 @@
 #pragma once
-// Bytes: raw bytes, Janus's `Bytes`. A value: copies are independent and share their bytes until
-// one changes. Positions are checked (P001). Prints as `b"…"`. Copies may live in different
-// threads.
+// Janus's `Bytes`.
 
 #include <compare>
 #include <cstdint>
@@ -16,41 +14,56 @@
 
 namespace janus {
 
+/// A sequence of bytes that prints as `b"…"`. It is a copy-on-write value, and copies may be used
+/// by different threads. A position out of bounds panics with P001.
 class Bytes : public Sequence<Bytes, std::uint8_t> {
 public:
     Bytes() = default;
+    /// Copies the given bytes.
     explicit Bytes(std::string_view bytes);
     explicit Bytes(List<std::uint8_t> bytes) : bytes_(std::move(bytes)) {}
 
+    /// Returns a view that is valid until this value is changed or destroyed.
     std::string_view view() const
     {
         return {reinterpret_cast<char const*>(bytes_.begin()),
                 static_cast<std::size_t>(bytes_.len())};
     }
+    /// Returns the number of bytes.
     std::int64_t len() const { return bytes_.len(); }
+    /// Returns whether there are no bytes.
     bool is_empty() const { return bytes_.is_empty(); }
     std::uint8_t const* begin() const { return bytes_.begin(); }
     std::uint8_t const* end() const { return bytes_.end(); }
+    /// Returns the byte at a position.
     std::uint8_t operator[](Index index) const { return bytes_[index]; }
     std::uint8_t& operator[](Index index) { return bytes_[index]; }
     std::uint8_t at(Index index) const { return (*this)[index]; }
+    /// Returns the byte at a position, or null if the position is out of bounds.
     Option<std::uint8_t> get(std::int64_t index) const { return bytes_.get(index); }
 
+    /// Appends one byte.
     void push(std::uint8_t byte) { bytes_.push(byte); }
+    /// Appends all bytes of `tail`.
     void append(Bytes const& tail) { bytes_.extend(tail.bytes_); }
+    /// Removes all bytes.
     void clear() { bytes_.clear(); }
+    /// Returns a copy of the bytes from `first` up to, but not including, `end`.
     Bytes slice(std::int64_t first, std::int64_t end,
                 std::source_location where = std::source_location::current()) const
     {
         return Bytes(bytes_.slice(first, end, where));
     }
+    /// Returns a copy of the bytes from `first` to the end.
     Bytes slice(Index first) const { return Bytes(bytes_.slice(first)); }
+    /// Returns whether `part` occurs as a contiguous run.
     bool contains(Bytes const& part) const;
-    // The number in `width` (1 to 64) bits from bit `first` on. Bit 0 is the highest one of the
-    // first byte, as network protocols count.
+    /// Returns the number in the `width` bits (1 to 64) that start at bit `first`. Bit 0 is the
+    /// most significant bit of the first byte, as in network protocols.
     std::int64_t bits(std::int64_t first, std::int64_t width) const;
-    // The same bytes as text; what is no UTF-8 becomes U+FFFD.
+    /// Decodes the bytes as UTF-8, and replaces each invalid byte with U+FFFD.
     String to_string() const;
+    /// Returns the bytes as a list.
     List<std::uint8_t> const& to_list() const { return bytes_; }
 
     friend Bytes operator+(Bytes head, Bytes const& tail)

@@ -1,7 +1,5 @@
 #pragma once
-// Deque<T>: Janus's `Deque[T]`, and `Queue[T]` and `Stack[T]` of which it is the one
-// implementation. A value: copies are independent and share their elements until one changes.
-// Positions are checked (P001). Copies may live in different threads.
+// Janus's `Deque[T]`, which also implements `Queue[T]` and `Stack[T]`.
 
 #include <algorithm>
 #include <cstdint>
@@ -17,6 +15,9 @@
 
 namespace janus {
 
+/// A double-ended queue. It is a copy-on-write value, and copies may be used by different threads.
+/// A position out of bounds panics with P001. The methods that return an option return null if
+/// there is no such element.
 template <class T> class Deque : public Sequence<Deque<T>, T> {
 public:
     Deque() = default;
@@ -27,26 +28,33 @@ public:
         }
     }
 
-    // Allocators are accepted and ignored.
+    /// Returns an empty deque. The allocator is ignored.
     template <class Allocator> static Deque with_allocator(Allocator const&) { return {}; }
 
+    /// Returns the number of elements.
     std::int64_t len() const { return static_cast<std::int64_t>(content().size()); }
+    /// Returns whether there are no elements.
     bool is_empty() const { return content().empty(); }
     auto begin() const { return content().begin(); }
     auto end() const { return content().end(); }
+    /// Returns the element at a position, counted from the front.
     T const& operator[](Index index) const { return content()[index.within(content().size())]; }
     T& operator[](Index index)
     {
         std::size_t const at = index.within(content().size());
         return change(at)[at];
     }
+    /// Returns an element for reading, without unsharing the deque.
     T const& at(Index index) const { return (*this)[index]; }
+    /// Returns a copy of the element at a position.
     Option<T> get(std::int64_t index) const
     {
         return index >= 0 && index < len() ? Option<T>(begin()[index]) : Option<T>();
     }
 
+    /// Adds an element at the back.
     void push_back(T element) { change(content().size()).push_back(std::move(element)); }
+    /// Adds an element at the front.
     void push_front(T element)
     {
         Content& own = elements_.own();
@@ -54,8 +62,11 @@ public:
         own.journal.shift(-1);
         own.journal.note(0);
     }
+    /// Adds an element at the back, like `push_back`.
     void push(T element) { push_back(std::move(element)); }
+    /// Adds an element at the back, like `push_back`.
     void enqueue(T element) { push_back(std::move(element)); }
+    /// Removes and returns the last element.
     Option<T> pop_back()
     {
         if (is_empty()) {
@@ -66,6 +77,7 @@ public:
         elements.pop_back();
         return taken;
     }
+    /// Removes and returns the first element.
     Option<T> pop_front()
     {
         if (is_empty()) {
@@ -77,11 +89,17 @@ public:
         elements.pop_front();
         return taken;
     }
+    /// Removes and returns the last element, as a stack does.
     Option<T> pop() { return pop_back(); }
+    /// Removes and returns the first element, as a queue does.
     Option<T> dequeue() { return pop_front(); }
+    /// Returns the first element.
     Option<T> front() const { return get(0); }
+    /// Returns the last element.
     Option<T> back() const { return get(len() - 1); }
+    /// Returns the element that `pop` would remove.
     Option<T> peek() const { return back(); }
+    /// Removes all elements.
     void clear() { elements_ = {}; }
     /// Removes the elements for which `keep` is false, under the same rules as `List::retain`.
     template <class F>
@@ -114,7 +132,7 @@ private:
         detail::Journal journal;
     };
 
-    // For who changes, adds or removes the element at this position.
+    // Unshares the elements, and records in the journal that this position is about to change.
     std::deque<T>& change(std::size_t at)
     {
         Content& own = elements_.own();

@@ -1,6 +1,6 @@
 #pragma once
-// What a service reads and writes beside JSON: base64, hex, digests, UUIDs, URLs and dates. The
-// work is done by OpenSSL and the C library. Any thread.
+// Base64, hex, digests, UUIDs, URLs and dates. OpenSSL implements the cryptography. Any thread may
+// call these functions.
 
 #include <janus/bytes.hpp>
 #include <janus/hash_map.hpp>
@@ -10,37 +10,47 @@
 
 namespace janus {
 
-// The bytes of an argument, whichever of the two it is.
+/// A view of an argument that is either a string or bytes.
 struct TextOrBytes : std::string_view {
     TextOrBytes(String const& text) : std::string_view(text.view()) {}
     TextOrBytes(char const* text) : std::string_view(text) {}
     TextOrBytes(Bytes const& bytes) : std::string_view(bytes.view()) {}
 };
 
-// `for_url`: with `-` and `_`, and without padding. Either is decoded.
+/// Encodes as base64 (RFC 4648). With `for_url`, uses `-` and `_` and omits the padding.
 String base64_encode(TextOrBytes data, bool for_url);
+/// Decodes either base64 alphabet, with or without padding, and ignores line breaks. Fails for any
+/// other character and for a truncated input.
 Result<Bytes, DecodeError> base64_decode(String const& text);
+/// Encodes as lower-case hexadecimal digits.
 String hex_encode(TextOrBytes data);
+/// Decodes hexadecimal digits of either case. Fails for other characters and for an odd length.
 Result<Bytes, DecodeError> hex_decode(String const& text);
 
+/// Returns the 32 bytes of the SHA-256 digest (FIPS 180-4).
 Bytes crypto_sha256(TextOrBytes data);
+/// Returns the 32 bytes of the HMAC (RFC 2104) with SHA-256.
 Bytes crypto_hmac_sha256(TextOrBytes key, TextOrBytes data);
-// Its time does not tell where they differ.
+/// Compares in a time that does not reveal where the arguments differ.
 bool crypto_equal(TextOrBytes one, TextOrBytes other);
-// Fit for secrets; in a simulation they follow from the seed. So do UUIDs (RFC 9562).
+/// Returns cryptographically secure random bytes, except in a simulation, where they follow from
+/// the seed. Panics with P001 if `count` is negative.
 Bytes crypto_random(Index count);
+/// Returns a random UUID (RFC 9562), made with `crypto_random`.
 String uuid_v4();
+/// Returns a UUID (RFC 9562) that begins with the current time in milliseconds.
 String uuid_v7();
 
-// Path, query and fragment stay encoded.
+/// The components of an absolute URL. An absent component is empty.
 struct Url {
-    String scheme;
-    String user; // with the password behind a colon
-    String host;
-    std::int64_t port = 0; // for http, https, ws and wss by default theirs
-    String path;
-    String query;
-    String fragment;
+    String scheme; ///< In lower case.
+    String user;   ///< Decoded, and followed by a colon and the password if there is one.
+    String host;   ///< Decoded, and without the brackets of an IPv6 address.
+    /// If absent, the default of http, https, ws, wss or ftp, and otherwise 0.
+    std::int64_t port = 0;
+    String path;     ///< Not decoded.
+    String query;    ///< Not decoded, and without the `?`.
+    String fragment; ///< Not decoded, and without the `#`.
 
     friend bool operator==(Url const&, Url const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -59,25 +69,28 @@ template <> struct type_info<Url> {
     static constexpr std::string_view name = "Url";
 };
 
-/// Splits an absolute URL (RFC 3986). The scheme is returned in lower case, and the user and the
-/// host are decoded. After the host, non-ASCII characters and any of " < > [ ] ^ ` { | } are
-/// accepted and percent-encoded. Fails for any other departure from the grammar, for a port above
-/// 65535, and for an http, https, ws, wss or ftp URL without a valid host. The error never quotes
-/// the text.
+/// Splits an absolute URL (RFC 3986). After the host, non-ASCII characters, double quotes,
+/// backticks and any of `<>[]^{|}` are accepted and percent-encoded. Fails for any other departure
+/// from the grammar, for a port above 65535, and for an http, https, ws, wss or ftp URL without a
+/// valid host. The error never quotes the text.
 Result<Url, DecodeError> url_parse(String const& text);
 /// Resolves `reference` against the absolute URL `base` (RFC 3986, section 5.2). Escapes, letter
 /// case and addresses stay as they were written. Fails if either argument is malformed.
 Result<String, DecodeError> url_join(String const& base, String const& reference);
-// One component. A `%` that begins no escape is decoded as itself.
+/// Percent-encodes every byte except letters, digits and `-._~`.
 String url_encode(String const& text);
+/// Decodes percent escapes. A `%` that does not begin an escape is kept.
 String url_decode(String const& text);
+/// Returns the query string `a=1&b=2`, with percent-encoded names and values.
 String url_query(HashMap<String, String> const& fields);
-// Of several with one name, the last.
+/// Decodes the first 10,000 fields of a query string. A repeated name has its last value.
 HashMap<String, String> url_parse_query(String const& text);
 
-// In UTC: `2026-12-25T10:30:00.250Z`, `Fri, 25 Dec 2026 10:30:00 GMT`, and as `strftime` does.
+/// Formats a time in UTC like `2026-12-25T10:30:00.250Z` (RFC 3339).
 String date_to_iso(Timestamp time);
+/// Formats a time like `Fri, 25 Dec 2026 10:30:00 GMT` (RFC 9110).
 String date_to_http(Timestamp time);
+/// Formats a time in UTC with a `strftime` pattern, in the C locale.
 String date_format(Timestamp time, String const& pattern);
 /// Reads a date and time of RFC 3339 with any offset, a day alone (as midnight in UTC), or an HTTP
 /// date in the form that `date_to_http` writes. Fails unless every field has its exact width and is

@@ -1,9 +1,5 @@
 #pragma once
-// Error: the open set of errors, Janus's `Error.any_name(args)` and the `E` of `!T`. Every
-// generated error type and AskError converts to it: it keeps the case's name and the value's text,
-// and the value itself as long as it stays in the process. Errors print as their name, unless
-// their type has a text of its own. They are equal if they are the same case of one type with the
-// same text; where a type is not known, by name. A value; any thread may use it.
+// Janus's open error type, and the exception that carries an unhandled error.
 
 #include <exception>
 #include <memory>
@@ -23,7 +19,7 @@ namespace janus {
 
 namespace detail {
 
-// A value whose type is forgotten but for an address that no other type has.
+// A type-erased error value. `type` is an address that is unique to its type.
 struct ErrorValue {
     void const* type = nullptr;
     std::shared_ptr<void const> value;
@@ -37,11 +33,19 @@ template <class E> ErrorValue keep_error(E const& error)
 
 } // namespace detail
 
+/// An error of any type: Janus's `Error.any_name(args)`, and the error of `!T`. Every generated
+/// error type and `AskError` convert to it. It keeps the name of the case, the text of the value
+/// and, until it is stored or sent to another node, the value itself.
+///
+/// Two errors are equal if they have the same type, case and text. If the type of either is
+/// unknown, only the names are compared. Any thread may use an error.
 class Error {
 public:
     Error() = default;
+    /// Creates an error that has no declared type.
     explicit Error(String name, String text = {}) : name_(std::move(name)), text_(std::move(text))
     {}
+    /// Converts an error of a declared type.
     Error(AskError const& error) : name_(error.name()), value_(detail::keep_error(error)) {}
     template <ErrorType E>
         requires(!std::is_same_v<E, AskError>)
@@ -50,12 +54,13 @@ public:
           value_(detail::keep_error(error)), shows_text_(detail::HasCustomText<E>)
     {}
 
+    /// Returns the name of the case.
     String const& name() const { return name_; }
-    // Details beside the name; may be empty.
+    /// Returns the details of the error, which may be empty.
     String const& text() const { return text_; }
-    // As it prints: its name, unless its type says otherwise.
+    /// Returns what `println` shows: the name, unless the error's type implements `Display`.
     String const& shown() const { return shows_text_ ? text_ : name_; }
-    // The value it was made from; null if that had another type, or came from elsewhere.
+    /// Returns the original value, or null if it is not an `E` or is no longer available.
     template <class E> E const* as() const
     {
         bool const same = value_.type == &detail::error_type_mark<E>;
@@ -74,7 +79,8 @@ public:
     }
 
 private:
-    // Known by its name alone: made without a declaration, or answered by another actor.
+    // Returns whether only the name is known, because the error has no declaration or was the reply
+    // of another actor.
     bool is_foreign() const { return value_.type == nullptr || as<AskError>() != nullptr; }
 
     String name_;
@@ -83,16 +89,18 @@ private:
     bool shows_text_ = false;
 };
 
-// `match e { Trap.Halt => … }`, for an error of any set.
+/// Returns whether `error` holds an `E`. Generated code uses it to match an open error.
 template <class E> bool is_error_of(Error const& error)
 {
     return error.as<E>() != nullptr;
 }
+/// Returns the `E` that `error` holds. `is_error_of<E>(error)` must be true.
 template <class E> E const& as_error_of(Error const& error)
 {
     return *error.as<E>();
 }
 
+/// Returns the name of an error's case.
 inline String error_name(Error const& error)
 {
     return error.name();
@@ -108,15 +116,17 @@ template <ErrorType E> String error_name(E const& error)
     return String(name);
 }
 
-// Thrown where an error escapes a `receive` arm or a test: the actor crashes with reason
-// `error(name)`.
+/// Thrown when an error escapes from a `receive` arm or a test. An actor then crashes with the
+/// reason `error(name)`.
 class EscapedError : public std::exception {
 public:
     explicit EscapedError(Error error, std::source_location where = std::source_location::current())
         : error_(std::move(error)), where_(where), what_(error_.name().to_std())
     {}
 
+    /// Returns the error that escaped.
     Error const& error() const { return error_; }
+    /// Returns where the error was created.
     std::source_location where() const { return where_; }
     char const* what() const noexcept override { return what_.c_str(); }
 

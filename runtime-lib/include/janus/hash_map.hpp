@@ -1,8 +1,5 @@
 #pragma once
-// HashMap<K, V>: Janus's `HashMap[K, V]` and `Map[K, V]`. Iterates in insertion order over
-// `std::tuple<K, V>`; setting an existing key keeps its place. A value: copies are independent and
-// share their entries until one changes. `m[k]` of an absent key panics with P001. Changing a map
-// ends the validity of references into it. Copies may live in different threads.
+// Janus's `HashMap[K, V]` and `Map[K, V]`.
 
 #include <initializer_list>
 #include <tuple>
@@ -14,6 +11,9 @@
 
 namespace janus {
 
+/// A hash map that iterates over `std::tuple<K, V>` in insertion order. Setting an existing key
+/// keeps its position. It is a copy-on-write value, and copies may be used by different threads. A
+/// change invalidates references into the map. `BasicMap` has most of the methods.
 template <class K, class V>
 class HashMap
     : public BasicMap<HashMap, K, V, detail::HashTable<std::tuple<K, V>, detail::FirstOfTuple>> {
@@ -28,10 +28,10 @@ public:
         }
     }
 
-    // Allocators are accepted and ignored.
+    /// Returns an empty map. The allocator is ignored.
     template <class Allocator> static HashMap with_allocator(Allocator const&) { return {}; }
 
-    // The entries with first <= key < end, ordered by key.
+    /// Returns the entries with `first <= key < end`, sorted by key. It scans the whole map.
     List<Entry> range(K const& first, K const& end) const
     {
         List<Entry> made;

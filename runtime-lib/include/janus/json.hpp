@@ -1,9 +1,5 @@
 #pragma once
-// JSON: Janus's `std.json`. A JsonValue is any JSON value, cheap to copy and never changed; objects
-// keep the order of their keys. `json_stringify` and `to_json` take any data: structs become
-// objects, lists and tuples arrays, maps objects, `null` null, cases without fields their name,
-// other cases an object with the case's name as its only key. docs/reference/library.md has the
-// full table. Any thread may use them.
+// Reading and writing JSON (RFC 8259), Janus's `std.json`. Any thread may use it.
 
 #include <array>
 #include <cstdint>
@@ -28,10 +24,10 @@
 
 namespace janus {
 
-// Why a text is no JSON.
+/// The reason why a string is not valid JSON.
 struct JsonError {
     struct Syntax {
-        std::int64_t position = 0; // the byte it went wrong at
+        std::int64_t position = 0; ///< The byte offset of the error.
         String message;
         friend bool operator==(Syntax const&, Syntax const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
@@ -53,31 +49,40 @@ template <> struct type_info<JsonError> {
     static constexpr std::array<std::string_view, 1> cases{"Syntax"};
 };
 
+/// An immutable JSON value that is cheap to copy. Objects keep the order of their keys. The `as_`
+/// methods return null if the value is of another kind.
 class JsonValue {
 public:
+    /// Creates the JSON value `null`.
     JsonValue() = default;
 
+    /// Parses a JSON document. Fails for invalid syntax and for more than 512 levels of nesting.
     static Result<JsonValue, JsonError> parse(std::string_view text);
 
+    /// Returns whether the value is `null`.
     bool is_null() const;
-    // "null", "bool", "number", "string", "array" or "object".
+    /// Returns "null", "bool", "number", "string", "array" or "object".
     String kind() const;
-    // Of an object; null if it has no such key or is none.
+    /// Returns a member of an object, or null if the key is absent or this is not an object.
     Option<JsonValue> get(String const& key) const;
-    // Of an array; null outside of it or if it is none.
+    /// Returns an element of an array, or null if it is absent or this is not an array.
     Option<JsonValue> at(std::int64_t index) const;
-    // Elements of an array or entries of an object; else 0.
+    /// Returns the number of elements or members, and 0 for a value of any other kind.
     std::int64_t len() const;
-    // Null if it is something else.
+    /// Returns the members of an object.
     Option<HashMap<String, JsonValue>> as_object() const;
+    /// Returns the elements of an array.
     Option<List<JsonValue>> as_array() const;
+    /// Returns the content of a string.
     Option<String> as_string() const;
+    /// Returns a number as the nearest `double`.
     Option<double> as_number() const;
-    // A number without fraction.
+    /// Returns a number that is whole and fits into 64 signed bits.
     Option<std::int64_t> as_int() const;
+    /// Returns the value of `true` or `false`.
     Option<bool> as_bool() const;
 
-    // Compact JSON.
+    /// Returns the value as JSON without white space.
     String to_text() const;
 
     friend bool operator==(JsonValue const& a, JsonValue const& b);
@@ -92,7 +97,7 @@ public:
     }
 
 private:
-    // A value of the JSON library; null for `null`.
+    // Points to a `boost::json::value`. It may be null for the JSON value `null`.
     std::shared_ptr<void const> value_;
 };
 
@@ -100,6 +105,7 @@ template <> struct type_info<JsonValue> {
     static constexpr std::string_view name = "JsonValue";
 };
 
+/// Parses a JSON document; see `JsonValue::parse`.
 inline Result<JsonValue, JsonError> json_parse(String const& text)
 {
     return JsonValue::parse(text.view());
@@ -113,7 +119,7 @@ void write_json_float(std::string& out, float value);
 /// Writes milliseconds, with a fraction if there is one. The number is written in a string if an
 /// `f64` would lose some of its digits.
 void write_json_duration(std::string& out, Duration duration);
-// With line breaks and two blanks for each level.
+// Reformats compact JSON with line breaks and two spaces for each level.
 std::string indented_json(std::string_view compact);
 
 template <class T> void write_json(std::string& out, T const& value);
@@ -141,7 +147,7 @@ inline constexpr bool is_json_text = std::is_same_v<K, String> || std::is_same_v
                                      std::is_same_v<K, char32_t> || std::is_enum_v<K>;
 template <class K, class Tag> inline constexpr bool is_json_text<Unique<K, Tag>> = is_json_text<K>;
 
-// Separates the parts of arrays and objects.
+// Writes the brackets of an array or object, and the commas between its parts.
 class JsonParts {
 public:
     JsonParts(std::string& out, char open, char close) : out_(out), close_(close) { out_ += open; }
@@ -210,7 +216,7 @@ void write_json_fields(std::string& out, T const& record, std::string_view case_
         positional = !name.empty() && name[0] >= '0' && name[0] <= '9';
         ++count;
     });
-    // A payload of one part stands for itself.
+    // A payload with one positional field is written without the surrounding array.
     bool const bare = positional && count == 1;
     std::string content;
     bool first = true;
@@ -322,6 +328,9 @@ template <class T> void write_json(std::string& out, T const& value)
 
 } // namespace detail
 
+/// Returns any value as compact JSON. Structs and maps become objects, and lists and tuples become
+/// arrays. A case without fields becomes its name, and any other case becomes an object whose only
+/// key is the name. docs/reference/library.md has the full table.
 template <class T> String json_stringify(T const& value)
 {
     std::string out;
@@ -329,7 +338,7 @@ template <class T> String json_stringify(T const& value)
     return String(out);
 }
 
-// The same over several lines.
+/// Returns the same JSON as `json_stringify`, but indented over several lines.
 template <class T> String json_pretty(T const& value)
 {
     std::string out;
@@ -337,6 +346,7 @@ template <class T> String json_pretty(T const& value)
     return String(detail::indented_json(out));
 }
 
+/// Converts any value to a `JsonValue` by the rules of `json_stringify`.
 template <class T> JsonValue to_json(T const& value)
 {
     return JsonValue::parse(json_stringify(value).view()).unwrap_or(JsonValue());

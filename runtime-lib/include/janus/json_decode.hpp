@@ -1,6 +1,5 @@
 #pragma once
-// json_decode<T>: the way back from what `json_stringify` writes. A field may be missing if it is
-// an option or has a default; keys that T does not know are passed over. Any thread.
+// Decodes JSON into typed values.
 
 #include <algorithm>
 #include <limits>
@@ -13,12 +12,12 @@ namespace janus {
 
 namespace detail {
 
-// A value of the text and how it was reached. All that it throws is a DecodeError.
+// A JSON value with its path from the root, for error messages. The methods throw DecodeError.
 struct JsonPlace {
     JsonValue value;
     JsonPlace const* parent = nullptr;
     std::string_view key = {};
-    std::int64_t index = -1; // unless it has a key
+    std::int64_t index = -1; // -1 if the value is reached by `key`
 
     static JsonPlace root(String const& text);
     JsonPlace at(std::int64_t position) const { return {*value.at(position), this, {}, position}; }
@@ -31,11 +30,11 @@ struct JsonPlace {
         }
         return *std::move(found);
     }
-    // Of an array, which must have so many if that is not negative.
+    // Returns the length of an array. Unless `exactly` is negative, any other length is an error.
     std::int64_t length(std::int64_t exactly = -1) const;
-    /// An integer of at most 64 bits.
+    /// Reads an integer of at most 64 bits.
     i128 integer(std::size_t bytes, bool is_signed) const;
-    /// The bits of a 128-bit integer, which is a number or a string of digits.
+    /// Reads the bits of a 128-bit integer from a number or from a string of digits.
     u128 wide_integer(bool is_signed) const;
     Duration duration() const;
 };
@@ -49,7 +48,7 @@ template <class T> T read_json_as(JsonPlace const& from)
     return made;
 }
 
-/// Reads a field that is missing and has no default. Only an option may be, and it is null then.
+/// Handles a missing field that has no default. An option becomes null, and other types fail.
 template <class T> void read_missing_json_field(T& into, JsonPlace const& place)
 {
     if constexpr (OptionShape<T>) {
@@ -62,7 +61,7 @@ template <class T> void read_missing_json_field(T& into, JsonPlace const& place)
     }
 }
 
-// `Owner` is the struct, or the type of the case `prefix`.
+// `Owner` is a struct, or a sum type whose case is named `prefix`.
 template <class Owner>
 bool has_default([[maybe_unused]] std::string_view prefix, [[maybe_unused]] std::string_view field)
 {
@@ -227,6 +226,9 @@ template <class T> void read_json_into([[maybe_unused]] T& into, JsonPlace const
 
 } // namespace detail
 
+/// Decodes the JSON that `json_stringify` writes for a `T`. A field may be missing if it is an
+/// option or has a default, and unknown keys are ignored. The error names the path or the line of
+/// the first problem. Any thread may call it.
 template <class T> Result<T, DecodeError> json_decode(String const& text)
 try {
     return detail::read_json_as<T>(detail::JsonPlace::root(text));

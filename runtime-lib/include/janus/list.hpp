@@ -1,8 +1,5 @@
 #pragma once
-// List<T>: a growable array, Janus's `[T]`. A value: copies are independent, and cheap, for they
-// share their elements until one of them changes. Positions are checked (panic P001). Iteration
-// sees constant elements; `xs[i]` of a list that is not const may be assigned to. Changing a list
-// ends the validity of references into it. Copies may live in different threads.
+// Janus's `[T]`.
 
 #include <cmath>
 #include <compare>
@@ -22,7 +19,7 @@
 #include <janus/values/stable_sort.hpp>
 #include <janus/values/unit.hpp>
 
-// g++ warns of a coroutine in a header whose frame holds a lambda, although nothing is wrong.
+// g++ gives a false warning for a coroutine in a header whose frame holds a lambda.
 #pragma GCC diagnostic push
 #ifndef __clang__
 #pragma GCC diagnostic ignored "-Wsubobject-linkage"
@@ -32,7 +29,7 @@ namespace janus {
 
 namespace detail {
 
-// How many bits a number has without leading zeros.
+// Returns the number of bits without the leading zeros.
 template <Number T> int significant_bits(T value)
 {
     if constexpr (std::floating_point<T>) {
@@ -47,7 +44,7 @@ template <Number T> int significant_bits(T value)
     }
 }
 
-// Panics with P001 if a collection has another length than when `method` began to work on it.
+// Panics with P001 if the length of a collection has changed while `method` was running.
 inline void require_length(std::int64_t now, std::int64_t before, char const* method,
                            std::source_location where)
 {
@@ -58,6 +55,9 @@ inline void require_length(std::int64_t now, std::int64_t before, char const* me
 
 } // namespace detail
 
+/// A growable array. It is a copy-on-write value: copying takes constant time, and copies may be
+/// used by different threads. A position out of bounds panics with P001. Iteration yields constant
+/// elements, and a change invalidates references into the list. `Sequence` has further methods.
 template <class T> class List : public Sequence<List<T>, T> {
 public:
     List() = default;
@@ -68,7 +68,8 @@ public:
             elements_.append(element);
         }
     }
-    // Janus's `[v; n]`; a negative count panics.
+    /// Returns `count` copies of `value`, Janus's `[v; n]`. Panics with P001 if `count` is
+    /// negative.
     static List filled(T const& value, Index count)
     {
         List made;
@@ -79,42 +80,56 @@ public:
         return made;
     }
 
+    /// Does the same as `filled`.
     static List repeated(T const& value, Index count) { return filled(value, count); }
 
-    // Allocators are accepted and ignored.
+    /// Returns an empty list. The allocator is ignored.
     template <class Allocator> static List with_allocator(Allocator const&) { return {}; }
 
+    /// Returns the number of elements.
     std::int64_t len() const { return detail::signed_of(elements_.size()); }
+    /// Does the same as `len`.
     std::int64_t length() const { return len(); }
+    /// Returns whether there are no elements.
     bool is_empty() const { return elements_.size() == 0; }
     T const* begin() const { return elements_.data(); }
     T const* end() const { return elements_.data() + elements_.size(); }
+    /// Returns an element for reading.
     T const& operator[](Index index) const
     {
         return elements_.data()[index.within(elements_.size())];
     }
+    /// Returns an element for writing, after copying the elements if they are shared.
     T& operator[](Index index)
     {
         std::size_t const at = index.within(elements_.size());
         elements_.own_element(at);
         return elements_.data()[at];
     }
-    // For reading, where the list could be written to: `[]` would make its elements its own.
+    /// Returns an element for reading, without unsharing the list.
     T const& at(Index index) const { return (*this)[index]; }
+    /// Returns the element at a position, or null if the position is out of bounds.
     Option<T> get(std::int64_t index) const
     {
         return index >= 0 && index < len() ? Option<T>(begin()[index]) : Option<T>();
     }
+    /// Returns the first element, or null if the list is empty.
     Option<T> first() const { return get(0); }
+    /// Returns the last element, or null if the list is empty.
     Option<T> last() const { return get(len() - 1); }
 
+    /// Unshares the list and allocates space for at least `min_capacity` elements.
     void reserve(std::int64_t min_capacity)
     {
         elements_.own(static_cast<std::size_t>(min_capacity < 0 ? 0 : min_capacity));
     }
+    /// Adds an element at the end, in amortized constant time.
     void push(T element) { elements_.append(std::move(element)); }
+    /// Does the same as `push`.
     void append(T element) { push(std::move(element)); }
+    /// Does the same as `push`.
     void add(T element) { push(std::move(element)); }
+    /// Removes and returns the last element, or returns null if the list is empty.
     Option<T> pop()
     {
         if (is_empty()) {
@@ -125,7 +140,7 @@ public:
         elements_.drop(1);
         return taken;
     }
-    // Before position `index`, which may be the length.
+    /// Inserts an element before position `index`, which may equal the length.
     void insert(Index index, T element)
     {
         if (index.value != len()) {
@@ -139,10 +154,12 @@ public:
             std::swap(data[i], data[i - 1]);
         }
     }
+    /// Removes and returns the element at a position, and moves the later elements forward.
     T remove(Index index)
     {
         std::size_t const at = index.within(elements_.size());
-        if (at == 0) { // as from a queue
+        // The journal records this as a shift, which keeps the deltas of a queue small.
+        if (at == 0) {
             elements_.own_for(0, elements_.size());
             elements_.shift();
         } else {
@@ -156,7 +173,9 @@ public:
         elements_.drop(1);
         return taken;
     }
+    /// Removes all elements.
     void clear() { elements_ = {}; }
+    /// Appends all elements of `tail`, which may be this list.
     void extend(List const& tail)
     {
         List const held(tail);
@@ -165,9 +184,11 @@ public:
             elements_.append(element);
         }
     }
+    /// Returns a copy, in constant time.
     List copy() const { return *this; }
+    /// Does the same as `copy`.
     List to_list() const { return *this; }
-    // The elements [first, end); `xs[a..<b]`.
+    /// Returns a copy of the elements from `first` up to, but not including, `end`.
     List slice(std::int64_t first, std::int64_t end,
                std::source_location where = std::source_location::current()) const
     {
@@ -179,6 +200,7 @@ public:
         }
         return made;
     }
+    /// Returns a copy of the elements from `first` to the end.
     List slice(Index first) const { return slice(first.value, len(), first.where); }
     /// Returns consecutive parts of `size` elements; the last part may be shorter. Panics with P001
     /// if `size` is less than 1.
@@ -192,7 +214,7 @@ public:
         }
         return parts;
     }
-    /// Returns every run of `size` neighbours. Panics with P001 if `size` is less than 1.
+    /// Returns every run of `size` adjacent elements. Panics with P001 if `size` is less than 1.
     List<List> windows(Index size) const
     {
         std::int64_t const width = size.at_least_one("windows");
@@ -203,6 +225,7 @@ public:
         return parts;
     }
 
+    /// Returns the position of the first element that equals `wanted`, or null.
     Option<std::int64_t> index_of(T const& wanted) const
     {
         for (std::int64_t i = 0; i < len(); ++i) {
@@ -262,7 +285,7 @@ public:
 
     // The next three methods first call the function, which sees the list unchanged, and then
     // change the list. They panic with P001 if its length has changed in between. If the function
-    // waits, the list must stay where it is until the task has ended.
+    // waits, the list must not be moved or destroyed until the task has ended.
 
     /// Removes the elements for which `keep` is false.
     template <class F>
@@ -286,17 +309,19 @@ public:
         return replace_by(this->sorted_by_key(std::move(key_of)), "sort_by_key", where);
     }
 
+    /// Sorts stably in ascending order, with a merge sort. NaN comes after all numbers.
     void sort()
     {
         sort_with([](T const& a, T const& b) { return detail::comes_before(a, b); });
     }
-    // Numbers with a higher leading bit first; equal ones stay in order.
+    /// Sorts numbers stably by the position of their most significant bit, highest first.
     void sort_desc_by_msb()
     {
         sort_with([](T const& a, T const& b) {
             return detail::significant_bits(b) < detail::significant_bits(a);
         });
     }
+    /// Reverses the order of the elements.
     void reverse()
     {
         elements_.own();
@@ -340,8 +365,8 @@ private:
     template <class, bool> friend class Hoisted;
     friend detail::JournalAccess;
 
-    // Moves the marked elements together. Elements before the first unmarked one are not touched,
-    // so a journal notes only the rest.
+    // Removes the elements that are not marked in `kept`. The elements before the first removed one
+    // are not touched, so that the journal records only the rest.
     void keep_marked(List<bool> const& kept)
     {
         Option<std::int64_t> const first_removed = kept.index_of(false);
@@ -365,7 +390,7 @@ private:
             elements_.swap(result.elements_);
         });
     }
-    // The positions among which a binary search has yet to decide.
+    // The range of positions that a binary search has not excluded yet.
     struct Bounds {
         std::int64_t low;
         std::int64_t high;

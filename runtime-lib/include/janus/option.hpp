@@ -1,6 +1,5 @@
 #pragma once
-// Option<T>: a value or nothing, Janus's `?T`. A regular value: copies, compares, hashes as its
-// content does. `unwrap` on nothing panics with P005. It is as safe across threads as a `T` is.
+// Janus's `?T`.
 
 #include <compare>
 #include <new>
@@ -15,7 +14,7 @@
 #include <janus/values/panic.hpp>
 #include <janus/values/unit.hpp>
 
-// g++ loses track of what is held, and warns of reading what is not.
+// g++ cannot tell whether a value is present, and gives false warnings about reading it.
 #pragma GCC diagnostic push
 #ifndef __clang__
 #pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
@@ -23,12 +22,15 @@
 
 namespace janus {
 
-// Janus's `null` and `None`.
+/// The type of `none`, which is Janus's `null` and `None`.
 struct None {
     friend constexpr bool operator==(None, None) { return true; }
 };
+/// Converts to an empty option of any type.
 inline constexpr None none{};
 
+/// Holds a `T` or nothing. It is copied, compared and hashed like its content, and it is as
+/// thread-safe as a `T` is. An empty option is less than any other.
 template <class T> class Option {
     static constexpr bool is_trivial = detail::CopiedAsBytes<T>;
 
@@ -39,7 +41,8 @@ public:
     constexpr Option(None) : nothing_() {}
     constexpr Option(T const& value) : value_(value), is_some_(true) {}
     constexpr Option(T&& value) : value_(std::move(value)), is_some_(true) {}
-    // The cheap tests stand first: they end the recursion for a T that contains this option.
+    /// Converts a value to `T`. The cheap constraints come first, because they end the recursion
+    /// for a `T` that contains this option.
     template <class U>
         requires(!std::is_same_v<std::remove_cvref_t<U>, T> &&
                  !std::is_same_v<std::remove_cvref_t<U>, Option> &&
@@ -56,7 +59,8 @@ public:
     }
 
     // clang-format off
-    // All five twice: g++ 12 counts a member that has no twin even if its constraint is false.
+    // Each special member has both forms, because g++ 12 considers a member without a counterpart
+    // even if its constraint is false.
     Option(Option const&) requires is_trivial = default;
     Option(Option&&) requires is_trivial = default;
     Option& operator=(Option const&) requires is_trivial = default;
@@ -94,11 +98,13 @@ public:
     }
     // clang-format on
 
+    /// Returns whether there is a content.
     constexpr bool is_some() const { return is_some_; }
+    /// Returns whether the option is empty.
     constexpr bool is_none() const { return !is_some_; }
     constexpr explicit operator bool() const { return is_some_; }
 
-    // The content; the caller has established that there is one.
+    /// Returns the content without a check. The option must not be empty.
     constexpr T& operator*() & { return value_; }
     constexpr T const& operator*() const& { return value_; }
     constexpr T&& operator*() && { return std::move(value_); }
@@ -117,6 +123,7 @@ public:
         return value_;
     }
 
+    /// Returns the content. Panics with P005 if there is none.
     constexpr T unwrap(std::source_location where = std::source_location::current()) const&
     {
         require(where);
@@ -127,6 +134,7 @@ public:
         require(where);
         return std::move(value_);
     }
+    /// Returns the content, or `other` if there is none.
     template <class U> constexpr T unwrap_or(U&& other) const&
     {
         return is_some_ ? value_ : static_cast<T>(std::forward<U>(other));
@@ -163,43 +171,51 @@ public:
         return taken;
     }
 
-    // The methods that take a function mean what they do in Rust. If the function returns a Task,
-    // the method returns a Task of its result.
+    // If the function given to one of the following methods returns a Task, the method returns a
+    // Task of its result.
 
+    /// Returns `function(content)` as an option, or null if there is no content.
     template <class F> auto map(F function) const
     {
         using Mapped = Option<detail::Returned<F, T const&>>;
         return if_some(function, detail::Becomes<Mapped>{}, Mapped());
     }
+    /// Returns `function(content)`, or `otherwise` if there is no content.
     template <class U, class F> auto map_or(U otherwise, F function) const
     {
         using Mapped = detail::Returned<F, T const&>;
         return if_some(function, detail::Becomes<Mapped>{}, Mapped(std::move(otherwise)));
     }
+    /// Returns the option that `function(content)` returns, or null if there is no content.
     template <class F> auto and_then(F function) const
     {
         using Next = detail::Returned<F, T const&>;
         return if_some(function, detail::Becomes<Next>{}, Next());
     }
+    /// Returns this option if `keep(content)` is true, and otherwise null.
     template <class F> auto filter(F keep) const
     {
         return if_some(
             keep, [held = *this](bool kept) { return kept ? held : Option(); }, Option());
     }
+    /// Returns whether there is a content for which `holds` is true.
     template <class F> auto is_some_and(F holds) const
     {
         return if_some(holds, detail::Becomes<bool>{}, false);
     }
+    /// Returns this option if it has a content, and otherwise `other()`.
     template <class F> auto or_else(F other) const
     {
         return is_some_ ? detail::without_call<F>(*this)
                         : detail::call_then(other, detail::Becomes<Option>{});
     }
+    /// Returns the content, or `other()` if there is none.
     template <class F> auto unwrap_or_else(F other) const
     {
         return is_some_ ? detail::without_call<F>(value_)
                         : detail::call_then(other, detail::Becomes<T>{});
     }
+    /// Returns the content as a result, or the error `error()` if there is none.
     template <class F>
     auto ok_or_else(F error, std::source_location where = std::source_location::current()) const
     {
@@ -209,6 +225,7 @@ public:
                         : detail::call_then(error, fail);
     }
 
+    /// Replaces the content with a `T` constructed in place, and returns it.
     template <class... Arguments> T& emplace(Arguments&&... arguments)
     {
         reset();
@@ -216,6 +233,7 @@ public:
         is_some_ = true;
         return value_;
     }
+    /// Destroys the content, if there is one.
     constexpr void reset()
     {
         if (is_some_) {
@@ -252,7 +270,7 @@ private:
         }
     }
 
-    // No std::optional, for the reason that Variant is no std::variant.
+    // A union compiles faster than std::optional (decision 73).
     union {
         None nothing_;
         T value_;
@@ -260,7 +278,7 @@ private:
     bool is_some_ = false;
 };
 
-// Janus's `Some(v)`.
+/// Returns an option that holds `value`, Janus's `Some(v)`.
 template <class T> constexpr Option<std::remove_cvref_t<T>> some(T&& value)
 {
     return Option<std::remove_cvref_t<T>>(std::forward<T>(value));

@@ -1,8 +1,5 @@
 #pragma once
-// PriorityQueue<T>: Janus's `PriorityQueue[T]`. It iterates in the order in which `pop` would
-// return its elements: the largest first, and equal ones in the order in which they were pushed.
-// NaN is the largest float. Changes take logarithmic time. A value: copies are independent and
-// share their elements until one changes. Copies may live in different threads.
+// Janus's `PriorityQueue[T]`.
 
 #include <cstdint>
 #include <initializer_list>
@@ -16,6 +13,10 @@
 
 namespace janus {
 
+/// A priority queue that iterates in the order of `pop`: the largest element first, and equal
+/// elements in the order in which they were pushed. NaN is the largest float. Changes take
+/// logarithmic time, and the methods that return an option return null if the queue is empty. It is
+/// a copy-on-write value, and copies may be used by different threads.
 template <class T> class PriorityQueue : public Sequence<PriorityQueue<T>, T> {
 public:
     PriorityQueue() = default;
@@ -33,15 +34,19 @@ public:
         return queue;
     }
 
+    /// Returns the number of elements.
     std::int64_t len() const
     {
         return table_.get() ? static_cast<std::int64_t>(table_.get()->size()) : 0;
     }
+    /// Returns whether there are no elements.
     bool is_empty() const { return len() == 0; }
     auto begin() const { return detail::table_begin(table_.get()); }
     auto end() const { return detail::table_end(table_.get()); }
 
+    /// Adds an element.
     void push(T element) { table_.own().add(std::move(element)); }
+    /// Removes all elements.
     void clear() { table_ = {}; }
 
     /// Returns the largest element; of equal ones, the one that was pushed first.

@@ -1,8 +1,5 @@
 #pragma once
-// Result<T, E>: a value or an error, Janus's `T ! E`; E is a generated error type, the open set
-// `Error`, or AskError. Made implicitly from either side and from a bare case of E. An error
-// remembers the place it was made at, and `failure()` passes both on (Janus's `?`). `unwrap` of an
-// error panics with P005. As safe across threads as its content is.
+// Janus's `T ! E`.
 
 #include <source_location>
 #include <string_view>
@@ -19,12 +16,13 @@
 
 namespace janus {
 
-// An error on its way up, with the place where it was made.
+/// An error that is being propagated, with the source location where it was created.
 template <class E> struct Failure {
     E error;
     std::source_location where;
 };
 
+/// Wraps an error so that it converts to a failed `Result`, even if `T` and `E` are the same type.
 template <class E>
 Failure<E> failure(E error, std::source_location where = std::source_location::current())
 {
@@ -50,16 +48,19 @@ template <class E, class U> E to_error(U&& from)
                                std::source_location where);
 [[noreturn, gnu::cold]] void panic_no_error(std::source_location where);
 
-// The place of an error that passes `here`: what the runtime made, the program got there. `header`
-// is a file of the runtime's headers.
+// Returns `where`, unless that location is inside the runtime or the standard library. Then returns
+// `here`, where the program received the error. `header` is the path of any public header.
 std::source_location place_in_program(std::source_location where, std::source_location here,
                                       std::string_view header);
 
 } // namespace detail
 
+/// Holds a value or an error. `E` is a generated error type, the open type `Error`, or `AskError`.
+/// A result converts implicitly from a value, from an error and from a bare case of `E`, and it
+/// remembers where its error was created. It is as thread-safe as its content is.
 template <class T, class E> class [[nodiscard]] Result {
 public:
-    // `Result<void, E>` holds a Unit.
+    /// The type of the value. `Result<void, E>` holds a `Unit`.
     using value_type = std::conditional_t<std::is_void_v<T>, Unit, T>;
     using error_type = E;
 
@@ -83,7 +84,7 @@ public:
         : content_(std::in_place_index<1>,
                    Failure<E>{detail::to_error<E>(std::forward<U>(error)), where})
     {}
-    // By reference: g++ 12 would warn of a temporary.
+    /// Creates a failed result. It takes a reference, because g++ 12 warns about a temporary.
     Result(Failure<E>&& failure) : content_(std::in_place_index<1>, std::move(failure)) {}
     Result(Failure<E> const& failure) : content_(std::in_place_index<1>, failure) {}
     template <class F>
@@ -98,12 +99,15 @@ public:
     Result(Result<Other, E> other) : content_(std::move(other.content_))
     {}
 
+    /// Returns whether the result holds a value.
     bool is_ok() const { return content_.index() == 0; }
+    /// Returns whether the result holds an error.
     bool is_error() const { return content_.index() == 1; }
+    /// Does the same as `is_error`.
     bool is_err() const { return is_error(); }
     explicit operator bool() const { return is_ok(); }
 
-    // The value; the caller has established that it is there.
+    /// Returns the value without a check. The result must not hold an error.
     value_type& operator*() & { return *held(); }
     value_type const& operator*() const& { return *held(); }
     value_type&& operator*() && { return std::move(*held()); }
@@ -118,7 +122,7 @@ public:
     {
         return require(at), *held();
     }
-    // Panics with P005 if there is none.
+    /// Returns the error. Panics with P005 if the result holds a value.
     E& error(std::source_location at = std::source_location::current()) &
     {
         return require_error(at), failed()->error;
@@ -131,7 +135,10 @@ public:
     {
         return require_error(at), std::move(failed()->error);
     }
+    /// Returns where the error was created. The result must hold an error.
     std::source_location where() const { return failed()->where; }
+    /// Returns the error with its location, for propagating it as Janus's `?` does. The result must
+    /// hold an error.
     Failure<E> const& failure() const& { return *failed(); }
     Failure<E>&& failure(std::source_location here = std::source_location::current()) &&
     {
@@ -139,6 +146,7 @@ public:
         return std::move(*failed());
     }
 
+    /// Returns the value. Panics with P005 if the result holds an error.
     value_type unwrap(std::source_location at = std::source_location::current()) const&
     {
         require(at);
@@ -149,6 +157,7 @@ public:
         require(at);
         return *std::move(*this);
     }
+    /// Returns the value, or `other` if the result holds an error.
     template <class U> value_type unwrap_or(U&& other) const&
     {
         return is_ok() ? **this : static_cast<value_type>(std::forward<U>(other));
@@ -174,22 +183,27 @@ public:
     /// Turns a result of a result with the same error type into one result.
     value_type flatten() const { return is_ok() ? **this : value_type(failure()); }
 
-    // The methods that take a function mean what they do in Rust. If the function returns a Task,
-    // the method returns a Task of its result. An error keeps the place at which it was made.
+    // If the function given to one of the following methods returns a Task, the method returns a
+    // Task of its result. An error keeps the location where it was created.
 
+    /// Returns `function(value)` as a result, or passes the error on.
     template <class F> auto map(F function) const
     {
         return if_ok<Result<detail::Returned<F, value_type const&>, E>>(function);
     }
+    /// Returns `function(value)`, or `otherwise` if the result holds an error.
     template <class U, class F> auto map_or(U otherwise, F function) const
     {
         return ok().map_or(std::move(otherwise), std::move(function));
     }
+    /// Returns the result that `function(value)` returns, or passes the error on.
     template <class F> auto and_then(F function) const
     {
         return if_ok<detail::Returned<F, value_type const&>>(function);
     }
+    /// Returns whether there is a value for which `holds` is true.
     template <class F> auto is_ok_and(F holds) const { return ok().is_some_and(std::move(holds)); }
+    /// Replaces an error with `function(error)`, and passes a value on.
     template <class F> auto map_err(F function) const
     {
         using Other = detail::Returned<F, E const&>;
@@ -198,11 +212,13 @@ public:
         };
         return if_error<Result<T, Other>>(function, fail);
     }
+    /// Returns the result that `function(error)` returns, or passes the value on.
     template <class F> auto or_else(F function) const
     {
         using Next = detail::Returned<F, E const&>;
         return if_error<Next>(function, detail::Becomes<Next>{});
     }
+    /// Returns the value, or `function(error)` if the result holds an error.
     template <class F> auto unwrap_or_else(F function) const
     {
         return if_error<value_type>(function, detail::Becomes<value_type>{});
@@ -226,7 +242,7 @@ private:
         return is_ok() ? detail::without_call<F, E>(R(**this))
                        : detail::call_then(function, next, error());
     }
-    // `ok_or` and `map_err` can put any value in the place of the error.
+    // `E` need not be an error type, because `ok_or` and `map_err` accept any value.
     Error shown_error() const
     {
         if constexpr (std::is_constructible_v<Error, E const&>) {
@@ -262,7 +278,7 @@ private:
     Variant<value_type, Failure<E>> content_;
 };
 
-// Janus's `void.ok()` where the type is not known from the context.
+/// Converts to a successful `Result<void, E>`, Janus's `void.ok()`.
 inline constexpr Unit ok{};
 
 } // namespace janus

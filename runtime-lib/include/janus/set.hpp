@@ -1,6 +1,5 @@
 #pragma once
-// Set<T>: Janus's `Set[T]`, iterated in insertion order. A value: copies are independent and share
-// their elements until one changes. Copies may live in different threads.
+// Janus's `Set[T]`.
 
 #include <cstdint>
 #include <initializer_list>
@@ -13,6 +12,8 @@
 
 namespace janus {
 
+/// A hash set that iterates in insertion order. It is a copy-on-write value, and copies may be used
+/// by different threads.
 template <class T> class Set : public Sequence<Set<T>, T> {
 public:
     using key_type = T;
@@ -31,29 +32,34 @@ public:
         return detail::as_sequence(items).to_set();
     }
 
-    // Allocators are accepted and ignored.
+    /// Returns an empty set. The allocator is ignored.
     template <class Allocator> static Set with_allocator(Allocator const&) { return {}; }
 
+    /// Returns the number of elements.
     std::int64_t len() const
     {
         return table_.get() ? static_cast<std::int64_t>(table_.get()->size()) : 0;
     }
+    /// Returns whether there are no elements.
     bool is_empty() const { return len() == 0; }
     auto begin() const { return detail::table_begin(table_.get()); }
     auto end() const { return detail::table_end(table_.get()); }
 
+    /// Returns whether `element` is in the set.
     bool contains(T const& element) const
     {
         return table_.get() && table_.get()->find(element) != nullptr;
     }
+    /// Does the same as `contains`.
     bool has(T const& element) const { return contains(element); }
-    // Whether it was not there before.
+    /// Adds an element, and returns whether it was absent before.
     bool insert(T element)
     {
         return table_.own().insert(element, [&] { return std::move(element); }).second;
     }
+    /// Does the same as `insert`.
     bool add(T element) { return insert(std::move(element)); }
-    // Whether it was there.
+    /// Removes an element, and returns whether it was present.
     bool remove(T const& element)
     {
         if (!contains(element)) {
@@ -62,9 +68,10 @@ public:
         T const held(element);
         return table_.own().remove(held).is_some();
     }
+    /// Removes all elements.
     void clear() { table_ = {}; }
-    /// Asks `keep` about every element, and then removes those for which it was false. If `keep`
-    /// waits, the set must stay where it is until the task has ended.
+    /// Calls `keep` for every element, and then removes the elements for which it was false. If
+    /// `keep` waits, the set must not be moved or destroyed until the task has ended.
     template <class F> auto retain(F keep)
     {
         return detail::then(this->rejected_by(std::move(keep)), [this](List<T> const& rejected) {
@@ -74,6 +81,7 @@ public:
         });
     }
 
+    /// Returns the elements that are in either set.
     Set union_(Set const& other) const
     {
         Set made(*this);
@@ -82,18 +90,22 @@ public:
         }
         return made;
     }
+    /// Does the same as `union_`.
     Set union_with(Set const& other) const { return union_(other); }
+    /// Returns the elements that are in both sets.
     Set intersect(Set const& other) const
     {
         return this->filter([&other](T const& element) { return other.contains(element); });
     }
+    /// Returns the elements that are not in `other`.
     Set difference(Set const& other) const
     {
         return this->filter([&other](T const& element) { return !other.contains(element); });
     }
+    /// Returns whether every element is also in `other`.
     bool is_subset(Set const& other) const { return intersect(other).len() == len(); }
 
-    // Equal elements; their order does not matter.
+    /// Returns whether both sets have the same elements, in any order.
     friend bool operator==(Set const& a, Set const& b)
     {
         return a.len() == b.len() && a.is_subset(b);

@@ -1,7 +1,5 @@
 #pragma once
-// SortedMap<K, V>: Janus's `SortedMap[K, V]`, a map that iterates in the order of its keys. NaN is
-// the largest float. Lookups and changes take logarithmic time. A value: copies are independent and
-// share their entries until one changes. Copies may live in different threads.
+// Janus's `SortedMap[K, V]`.
 
 #include <initializer_list>
 #include <tuple>
@@ -14,6 +12,10 @@
 
 namespace janus {
 
+/// A map that iterates in the order of its keys. NaN is the largest float. Lookups and changes take
+/// logarithmic time, and the methods that return an option return null if there is no such entry.
+/// It is a copy-on-write value, and copies may be used by different threads. `BasicMap` has further
+/// methods.
 template <class K, class V>
 class SortedMap : public BasicMap<SortedMap, K, V,
                                   detail::OrderedTable<std::tuple<K, V>, detail::FirstOfTuple,
@@ -28,7 +30,7 @@ public:
             this->set(key, value);
         }
     }
-    /// Returns a map of the pairs in any collection. Of pairs with equal keys the last one wins.
+    /// Returns a map of the pairs in any collection. A repeated key has its last value.
     template <class Items> static SortedMap from(Items const& pairs)
     {
         SortedMap result;
@@ -71,7 +73,7 @@ public:
     {
         return entries_from(low, [&high](K const& key) { return detail::comes_before(key, high); });
     }
-    /// Returns the entries whose keys lie in a Range, in order.
+    /// Returns the entries whose keys are in a `Range`, in order.
     template <class Keys> List<Entry> range(Keys const& wanted) const
     {
         return entries_from(wanted.first(), [&wanted](K key) { return wanted.contains(key); });

@@ -1,8 +1,5 @@
 #pragma once
-// String: immutable UTF-8 text, Janus's `String`. Lengths and positions count bytes. Up to 23
-// bytes are held inside the value; longer texts are shared between copies with an atomic count, so
-// copying never copies text. Positions out of bounds panic with P001. A value may be read by many
-// threads; copies are independent.
+// Janus's `String`.
 
 #include <compare>
 #include <cstddef>
@@ -19,9 +16,14 @@
 
 namespace janus {
 
+/// An immutable string, normally in UTF-8. Lengths and positions count bytes, and a position out of
+/// bounds panics with P001. Up to 23 bytes are stored inline. Longer strings are shared between
+/// copies with an atomic reference count, so copying never allocates. Several threads may read one
+/// string.
 class String {
 public:
     String() noexcept { set_inline_size(0); }
+    /// Copies the bytes without checking that they are UTF-8.
     String(std::string_view text) { assign(text); }
     String(char const* text) : String(std::string_view(text)) {}
     String(std::string const& text) : String(std::string_view(text)) {}
@@ -55,16 +57,22 @@ public:
         }
     }
 
+    /// Returns a view that is valid until this object is changed, moved or destroyed.
     std::string_view view() const noexcept
     {
         return is_shared() ? shared_view() : std::string_view(bytes_, inline_size());
     }
     operator std::string_view() const noexcept { return view(); }
+    /// Returns a copy as a `std::string`.
     std::string to_std() const { return std::string(view()); }
 
+    /// Returns the number of bytes.
     std::int64_t len() const noexcept { return static_cast<std::int64_t>(view().size()); }
+    /// Does the same as `len`.
     std::int64_t length() const noexcept { return len(); }
+    /// Returns whether there are no bytes.
     bool is_empty() const noexcept { return view().empty(); }
+    /// Returns the byte at a position.
     std::uint8_t operator[](Index index) const
     {
         std::string_view const text = view();
@@ -73,15 +81,22 @@ public:
     auto begin() const noexcept { return view().begin(); }
     auto end() const noexcept { return view().end(); }
 
+    /// Returns whether `part` occurs in the string.
     bool contains(std::string_view part) const noexcept;
+    /// Returns whether the string begins with `part`.
     bool starts_with(std::string_view part) const noexcept { return view().starts_with(part); }
+    /// Returns whether the string ends with `part`.
     bool ends_with(std::string_view part) const noexcept { return view().ends_with(part); }
+    /// Returns the position of the first occurrence of `part`, or null.
     Option<std::int64_t> index_of(std::string_view part) const;
+    /// Returns the position of the last occurrence of `part`, or null.
     Option<std::int64_t> last_index_of(std::string_view part) const;
-    // The bytes [first, end); `slice` is the same.
+    /// Returns the bytes from `first` up to, but not including, `end`.
     String substring(std::int64_t first, std::int64_t end,
                      std::source_location where = std::source_location::current()) const;
+    /// Returns the bytes from `first` to the end.
     String substring(Index first) const { return substring(first.value, len(), first.where); }
+    /// Does the same as `substring`.
     String slice(std::int64_t first, std::int64_t end,
                  std::source_location where = std::source_location::current()) const
     {
@@ -89,22 +104,36 @@ public:
     }
     String slice(Index first) const { return substring(first); }
 
-    // Cases and white space are those of `janus::characters`, and so of Unicode. Bytes that are not
-    // UTF-8 stay as they are. Protocols need the functions with `ascii` in their names instead.
+    // Letter case and white space follow Unicode, as in `janus::characters`, and invalid UTF-8 is
+    // left unchanged. For protocols, use the methods with `ascii` in their names.
+
+    /// Converts to upper case, one character at a time.
     String to_upper() const;
+    /// Converts to lower case, one character at a time.
     String to_lower() const;
+    /// Converts only the ASCII letters to upper case.
     String to_ascii_uppercase() const;
+    /// Converts only the ASCII letters to lower case.
     String to_ascii_lowercase() const;
+    /// Removes ASCII white space from both ends.
     String trim_ascii() const;
+    /// Removes white space from both ends.
     String trim() const;
+    /// Removes white space from the start.
     String trim_start() const;
+    /// Removes white space from the end.
     String trim_end() const;
+    /// Replaces every occurrence of `from` with `to`. An empty `from` replaces nothing.
     String replace(std::string_view from, std::string_view to) const;
+    /// Returns `count` copies in a row, or an empty string if `count` is not positive.
     String repeat(std::int64_t count) const;
-    // To `width` characters, with copies of `fill` before or behind.
+    /// Pads the start to `width` characters by repeating `fill`.
     String pad_start(std::int64_t width, std::string_view fill) const;
+    /// Pads the end to `width` characters by repeating `fill`.
     String pad_end(std::int64_t width, std::string_view fill) const;
+    /// Returns this string followed by `tail`.
     String concat(std::string_view tail) const { return *this + tail; }
+    /// Returns the parts between the separators. An empty separator splits into characters.
     List<String> split(std::string_view separator) const;
     /// Splits like `split`, but into at most `count` parts, of which the last holds the rest.
     /// Panics with P001 if `count` is negative.
@@ -117,22 +146,37 @@ public:
     Option<String> strip_prefix(std::string_view prefix) const;
     /// Returns the rest of the text if it ends with `suffix`.
     Option<String> strip_suffix(std::string_view suffix) const;
+    /// Returns the lines without their endings, which may be LF or CRLF.
     List<String> lines() const;
+    /// Returns the non-empty parts between runs of white space.
     List<String> words() const;
+    /// Returns the code points, with U+FFFD for each invalid byte.
     List<char32_t> chars() const;
+    /// Returns a copy of the bytes.
     Bytes bytes() const;
+    /// Does the same as `bytes`.
     Bytes to_bytes() const;
+    /// Returns the number of code points, in linear time.
     std::int64_t char_count() const noexcept;
+    /// Returns whether the bytes are valid UTF-8.
     bool is_valid_utf8() const noexcept;
+    /// Compares one character at a time, ignoring case.
     bool equals_ignore_case(std::string_view other) const;
+    /// Compares while ignoring the case of ASCII letters only.
     bool eq_ignore_ascii_case(std::string_view other) const noexcept;
 
+    /// Does the same as `to_int`, but returns null instead of an error.
     Option<std::int64_t> parse_int() const;
+    /// Does the same as `to_float`, but returns null instead of an error.
     Option<double> parse_float() const;
+    /// Parses a decimal integer, which may have a sign and surrounding ASCII white space.
     Result<std::int64_t, ParseError> to_int() const;
+    /// Parses a floating-point number, which may have a sign and surrounding ASCII white space.
     Result<double, ParseError> to_float() const;
+    /// Returns a copy.
     String to_string() const { return *this; }
 
+    /// Appends `tail`, in place if no copy shares the buffer.
     String& operator+=(std::string_view tail);
     friend String operator+(String head, String const& tail)
     {
@@ -152,11 +196,11 @@ public:
     friend bool operator==(String const& a, char const* b) noexcept { return a.view() == b; }
     friend bool operator==(String const& a, std::string_view b) noexcept { return a.view() == b; }
 
-    // Bytes outside the value itself; part of a message's footprint.
+    /// Returns the number of bytes stored on the heap, which count towards a message's footprint.
     std::size_t out_of_line() const noexcept { return is_shared() ? shared_view().size() : 0; }
 
 private:
-    // The last byte tells the forms apart: the inline size, or `shared_mark`.
+    // The last byte holds the inline size, or `shared_mark` if the text is on the heap.
     static constexpr std::size_t inline_capacity = 23;
     static constexpr unsigned char shared_mark = 0xFF;
     struct Buffer;
@@ -181,7 +225,7 @@ private:
         std::memcpy(other.bytes_, held, sizeof held);
     }
     void assign(std::string_view text);
-    void reserve(std::size_t size); // of an empty one
+    void reserve(std::size_t size); // The string must be empty.
     void adopt(Buffer* buffer, std::size_t size) noexcept;
     Buffer* buffer() const noexcept;
     std::string_view shared_view() const noexcept;

@@ -1,6 +1,5 @@
 #pragma once
-// All value types of Janus and the functions on them: what generated headers need of the runtime
-// beside actors.
+// Includes the common value types of Janus and the functions on them, but no actors.
 
 #include <janus/box.hpp>
 #include <janus/bytes.hpp>

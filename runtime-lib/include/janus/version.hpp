@@ -1,8 +1,9 @@
 #pragma once
-// The release of this runtime, as `--version` prints it.
+// The version of the runtime.
 
 namespace janus {
 
+/// The release number that `--version` prints.
 inline constexpr char const* version = "0.1.0";
 
 } // namespace janus

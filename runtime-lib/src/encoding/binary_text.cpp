@@ -1,4 +1,4 @@
-// Bytes as text.
+// Base64 and hexadecimal encoding.
 
 #include <boost/algorithm/hex.hpp>
 #include <openssl/evp.h>
@@ -11,7 +11,7 @@ namespace janus {
 
 namespace {
 
-// Of a text that should have only these, and `is_whole`.
+// Returns an error if the text has a character outside `alphabet`, or if `is_whole` is false.
 Option<DecodeError> check_digits(std::string_view text, std::string_view alphabet, bool is_whole,
                                  String const& name)
 {
@@ -27,7 +27,7 @@ Option<DecodeError> check_digits(std::string_view text, std::string_view alphabe
 std::string transcoded(int (*step)(unsigned char*, unsigned char const*, int),
                        std::string_view input)
 {
-    constexpr std::size_t block = 12 * 1'024; // whole groups in either direction
+    constexpr std::size_t block = 12 * 1'024; // a multiple of both group sizes, 3 and 4
     std::string output;
     for (std::size_t at = 0; at < input.size(); at += block) {
         std::array<unsigned char, 2 * block> piece;

@@ -1,4 +1,4 @@
-// Digests, secrets and UUIDs.
+// Digests, secure random bytes and UUIDs.
 
 #include <openssl/crypto.h>
 #include <openssl/evp.h>

@@ -13,7 +13,7 @@ namespace janus {
 
 namespace {
 
-// Names of months are English, whatever the program has chosen.
+// The C locale keeps the names of months English, whatever locale the program has chosen.
 locale_t plain_locale()
 {
     static locale_t const made = ::newlocale(LC_ALL_MASK, "C", nullptr);

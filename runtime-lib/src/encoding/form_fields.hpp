@@ -1,5 +1,5 @@
 #pragma once
-// The fields of a form, which anybody may send: so only so many count. Pure.
+// Splits a form into fields. Forms are untrusted input, so the number of fields is limited.
 
 #include <string_view>
 #include <vector>

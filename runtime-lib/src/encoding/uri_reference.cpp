@@ -31,7 +31,7 @@ bool is_letter_or_digit(char byte)
     return is_among(byte, uri_letters) || is_among(byte, uri_digits);
 }
 
-// Whether the text consists of `unreserved`, `sub-delims`, `pct-encoded` and the `delimiters`.
+// Returns whether the text has only `unreserved`, `sub-delims`, `pct-encoded` and `delimiters`.
 bool is_component(std::string_view text, std::string_view delimiters)
 {
     for (std::size_t at = 0; at < text.size(); ++at) {

@@ -1,2 +1,2 @@
-// Boost.JSON as part of this library, in one translation unit.
+// Compiles Boost.JSON into this library as one translation unit.
 #include <boost/json/src.hpp>

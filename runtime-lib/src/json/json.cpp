@@ -21,7 +21,8 @@ bj::value const& content(std::shared_ptr<void const> const& value)
 
 void write(std::string& out, bj::value const& value);
 
-// Only a number that is too large for a double reads as infinite, so one is written.
+// An infinity can only result from parsing a number that overflows a double, so such a number is
+// written back.
 void write_number(std::string& out, double value)
 {
     if (std::isinf(value)) {
@@ -113,7 +114,7 @@ String JsonValue::kind() const
                                : "object";
 }
 
-// A part keeps the whole alive.
+// The result shares ownership of the whole document.
 Option<JsonValue> JsonValue::get(String const& key) const
 {
     bj::object const* const object = content(value_).if_object();
@@ -217,7 +218,7 @@ bool operator==(JsonValue const& a, JsonValue const& b)
 
 namespace detail {
 
-// JSON knows neither infinities nor NaN.
+// JSON cannot represent infinities or NaN, so they become null.
 void write_json_float(std::string& out, double value)
 {
     std::isfinite(value) ? write_float(out, value) : void(out += "null");

@@ -18,8 +18,8 @@ using JsonFailure = boost::system::error_code;
 
 constexpr std::size_t max_json_depth = 512;
 
-// The double nearest to a number of any length. `about` says on which side a number lies that no
-// double comes near to: it becomes zero or infinite, as everywhere.
+// Returns the double that is nearest to a number of any length. A number out of range becomes zero
+// or infinite, and Boost's approximation `about` decides which.
 double nearest_double(JsonText digits, double about)
 {
     double value = 0;
@@ -32,8 +32,8 @@ double nearest_double(JsonText digits, double about)
     return value;
 }
 
-// The parser calls these for each part of the text; false would end it. The text comes in one
-// piece, and so does every number.
+// The handler of Boost's parser. Returning false would stop the parser. The whole text is passed at
+// once, so a number never arrives in parts.
 struct JsonBuilder {
     static constexpr std::size_t max_object_size = boost::json::object::max_size();
     static constexpr std::size_t max_array_size = boost::json::array::max_size();
@@ -83,7 +83,7 @@ struct JsonBuilder {
     bool on_number_part(JsonText, JsonFailure&) { return true; }
     bool on_int64(std::int64_t number, JsonText digits, JsonFailure&)
     {
-        // No integer is -0.
+        // An integer cannot represent -0.
         if (number == 0 && digits.front() == '-') {
             made.push_double(-0.0);
         } else {

@@ -1,6 +1,6 @@
 #pragma once
-// Reads a JSON text into the values of Boost.JSON, whose own parser leaves one decimal in ten a
-// step beside the number that the text says.
+// Parses JSON into Boost.JSON values with correctly rounded floats. Boost's own parser misses the
+// nearest double for about one decimal number in ten.
 
 #include <cstddef>
 #include <string_view>
@@ -10,7 +10,7 @@
 
 namespace janus::detail {
 
-// `read` is how much of the text was read: up to the mistake, if `error` is set.
+// Sets `read` to the number of bytes consumed, which is the offset of the error if there is one.
 boost::json::value read_json(std::string_view text, std::size_t& read,
                              boost::system::error_code& error);
 

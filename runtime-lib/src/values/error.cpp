@@ -55,7 +55,7 @@ namespace detail {
 
 std::string error_details(Error const& error)
 {
-    // An AskError is converted too often to have its text made in advance.
+    // The text of an AskError is built lazily, because such errors are converted very often.
     AskError const* const ask_error = error.as<AskError>();
     bool const has_own_name = ask_error != nullptr && which(*ask_error) == AskError::Case::Failed;
     String const text =
@@ -94,7 +94,7 @@ std::source_location place_in_program(std::source_location where, std::source_lo
                                       std::string_view header)
 {
     std::string_view const file = where.file_name();
-    // The headers lay elsewhere when the library was compiled.
+    // The headers may have been in another directory when the library was compiled.
     bool const ours = file.find("runtime-lib/src/") != file.npos ||
                       file.find("runtime-lib/include/janus/") != file.npos ||
                       file.starts_with(header.substr(0, header.rfind('/') + 1)) ||

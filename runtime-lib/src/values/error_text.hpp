@@ -7,8 +7,8 @@
 
 namespace janus::detail {
 
-/// Returns what the error says beyond its name: the text of an open error, or a declared error
-/// with its fields, such as `Failed { why: "no such folder" }`. Empty if the name says it all.
+/// Returns the text of an open error, or a declared error with its fields, such as `Failed { why:
+/// "no such folder" }`. Returns an empty string if the error has only a name.
 std::string error_details(Error const& error);
 
 /// Returns the name, followed by the details if there are any, without repeating the name.

@@ -1,11 +1,11 @@
 #pragma once
-// The text of a C++ exception that is none of ours. Any thread.
+// Describes C++ exceptions that the runtime did not throw. Any thread may use it.
 
 #include <string>
 
 namespace janus::detail {
 
-// Of the exception being handled: `std::runtime_error: what it says`, or `int`.
+// Returns the type and message of the exception being handled, such as `std::runtime_error: oops`.
 std::string text_of_foreign_exception();
 
 } // namespace janus::detail

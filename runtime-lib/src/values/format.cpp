@@ -24,7 +24,7 @@ bool is_align(char c)
     return c == '<' || c == '>' || c == '^';
 }
 
-// Reads digits off the front; no width of a sensible program has more than four.
+// Consumes at most four leading digits, which is enough for any sensible width.
 int take_number(std::string_view& rest)
 {
     int number = 0;
@@ -132,7 +132,7 @@ String format_float(double value, std::string_view text)
     return padded(to_text(value).to_std(), spec, '>');
 }
 
-// `.3` cuts a text to three characters.
+// A precision such as `.3` truncates a string to that many characters.
 String format_string(std::string_view value, std::string_view text)
 {
     Spec const spec = parse_spec(text);

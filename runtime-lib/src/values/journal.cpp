@@ -34,7 +34,8 @@ void Journal::close() noexcept
 
 void Journal::write(std::size_t offset) noexcept
 {
-    // A hash table counts in 32 bits, and is renumbered when it is stored as a whole.
+    // A hash table's entry numbers have 32 bits. Closing the journal before they overflow forces a
+    // full write, which renumbers the entries.
     constexpr std::size_t max_offset = std::size_t{1} << 31;
     if (notes_->numbers.size() == notes_->limit || offset > max_offset) {
         return close();

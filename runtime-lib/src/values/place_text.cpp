@@ -19,7 +19,7 @@ struct KnownHeader {
         return file == header ||
                (file.ends_with(header) && file[file.size() - header.size() - 1] == '/');
     }
-    // Of the source, or 0.
+    // Returns the corresponding line of the Janus source, or 0 if there is none.
     int source_line(int header_line) const
     {
         int found = 0;

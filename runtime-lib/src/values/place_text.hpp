@@ -1,6 +1,6 @@
 #pragma once
-// Places in the program as texts, `till.jan:12`. Those in generated headers are told as the lines
-// of the source they come from. Any thread.
+// Formats source locations like `till.jan:12`. A location in a generated header is mapped to its
+// Janus source. Any thread may use it.
 
 #include <source_location>
 #include <string>
@@ -13,7 +13,7 @@ std::string place_text(std::source_location where);
 bool is_in_program(std::source_location where);
 std::string place_text(std::string_view file, int line);
 
-// ` at till.jan:12`, or nothing for no place and for those within the runtime.
+// Returns ` at till.jan:12`, or an empty string if the location is unknown or inside the runtime.
 std::string at_place(std::source_location where);
 
 } // namespace janus::detail

@@ -81,8 +81,8 @@ void String::release() noexcept
     }
 }
 
-// Appending in place is right only while nobody else holds the buffer: `s = move(s) + t` in a loop
-// then costs what it appends.
+// Appends in place if no other string shares the buffer, so that `s = move(s) + t` in a loop takes
+// amortized time in proportion to `t`.
 String& String::operator+=(std::string_view tail)
 {
     if (tail.empty()) {

@@ -85,7 +85,7 @@ std::string_view without_ascii_space(std::string_view text)
     return text;
 }
 
-// Completes a change of case that is done for ASCII. Bytes that are not UTF-8 are kept.
+// Converts the case of the non-ASCII characters. Bytes that are not UTF-8 are kept.
 String convert_beyond_ascii(String const& text, char32_t (*convert)(char32_t))
 {
     std::string_view rest = text.view();
@@ -119,7 +119,7 @@ Option<std::int64_t> position(std::size_t found)
                                            : Option<std::int64_t>(static_cast<std::int64_t>(found));
 }
 
-// A sign `+` is allowed, and surrounding space.
+// Accepts a leading `+` and surrounding white space.
 template <class T> Result<T, ParseError> parse(std::string_view text)
 {
     text = without_ascii_space(text);
@@ -140,7 +140,7 @@ template <class T> Result<T, ParseError> parse(std::string_view text)
     return value;
 }
 
-// The padding before or behind a text to make it `width` characters long.
+// Returns the padding that makes the text `width` characters long.
 std::string padding(String const& text, std::int64_t width, std::string_view fill)
 {
     std::int64_t const missing = width - text.char_count();
@@ -275,7 +275,7 @@ String String::repeat(std::int64_t count) const
     if (times > static_cast<std::size_t>(PTRDIFF_MAX) / view().size()) {
         throw std::bad_alloc();
     }
-    // All at once: what does not fit into memory fails before it fills it.
+    // Allocate everything first, so that an oversized result fails before it fills the memory.
     made.reserve(times * view().size());
     for (std::int64_t i = 0; i < count; ++i) {
         made += view();

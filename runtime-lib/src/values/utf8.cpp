@@ -16,7 +16,7 @@ namespace {
 struct Lead {
     std::size_t size;
     char32_t bits;
-    char32_t least; // the smallest character of this size, against overlong forms
+    char32_t least; // the smallest character of this size, for rejecting overlong forms
 };
 
 Lead read_lead(unsigned char byte)

@@ -1,6 +1,6 @@
 #pragma once
-// Decoding of UTF-8, strict: no overlong forms, no surrogates, nothing above U+10FFFF. Reads only
-// what it is given; any thread may use it.
+// Strict UTF-8 decoding, which rejects overlong forms, surrogates and values above U+10FFFF. The
+// functions are pure.
 
 #include <cstddef>
 #include <string>
@@ -9,16 +9,16 @@
 namespace janus::detail {
 
 struct Decoded {
-    char32_t character; // U+FFFD where the bytes are no UTF-8
+    char32_t character; // U+FFFD if the bytes are not valid UTF-8
     std::size_t size;   // bytes taken, at least 1
     bool valid;
 };
 
-// The first character of a text that is not empty.
+// Decodes the first character. The text must not be empty.
 Decoded decode_utf8(std::string_view text) noexcept;
 
 bool is_utf8(std::string_view text) noexcept;
-// With U+FFFD for what is none.
+// Returns the text with U+FFFD in place of each invalid byte.
 std::string as_utf8(std::string_view text);
 
 } // namespace janus::detail

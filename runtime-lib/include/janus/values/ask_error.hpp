@@ -1,7 +1,5 @@
 #pragma once
-// AskError: why an `ask` has no answer. It has the shape of a generated `error` type, so `match`
-// and printing treat it like one. `maybe_executed()` tells whether the message may have had an
-// effect. A value; any thread may use it.
+// The error type of `ask`.
 
 #include <array>
 #include <cstdint>
@@ -15,22 +13,34 @@
 
 namespace janus {
 
+/// The reason why an `ask` got no reply. It has the shape of a generated `error` type, so it is
+/// matched and printed like one. Check `maybe_executed()` before retrying. Any thread may use it.
 struct AskError {
 #define JANUS_PLAIN_CASE(Name)                                         \
     struct Name {                                                      \
         friend bool operator==(Name const&, Name const&) = default;    \
         template <class Archive> void serialize(Archive&, unsigned) {} \
     }
+    /// No reply arrived in time. The handler may still run.
     JANUS_PLAIN_CASE(Timeout);
+    /// The actor had ended before it could handle the message.
     JANUS_PLAIN_CASE(ActorDead);
+    /// The actor crashed while it was handling the message.
     JANUS_PLAIN_CASE(ActorCrashed);
+    /// No arm of the actor's `receive` matched the message.
     JANUS_PLAIN_CASE(Unhandled);
+    /// The handler dropped its `Reply` without sending a value.
     JANUS_PLAIN_CASE(NoReply);
+    /// The actor's mailbox was full.
     JANUS_PLAIN_CASE(MailboxFull);
+    /// The caller was cancelled while it was waiting.
     JANUS_PLAIN_CASE(Cancelled);
+    /// No node of the cluster can host the grain.
     JANUS_PLAIN_CASE(NoCapableNode);
+    /// The connection to the actor's node was lost.
     JANUS_PLAIN_CASE(NodeLost);
 #undef JANUS_PLAIN_CASE
+    /// The actor is waiting for its restart, which is due in `after_ms` milliseconds.
     struct Restarting {
         std::int64_t after_ms = 0;
         friend bool operator==(Restarting const&, Restarting const&) = default;
@@ -39,6 +49,7 @@ struct AskError {
             archive& boost::serialization::make_nvp("after_ms", after_ms);
         }
     };
+    /// The ask would have closed a cycle of waiting actors, which `chain` lists.
     struct Deadlock {
         String chain;
         friend bool operator==(Deadlock const&, Deadlock const&) = default;
@@ -47,6 +58,7 @@ struct AskError {
             archive& boost::serialization::make_nvp("chain", chain);
         }
     };
+    /// Another process that uses the same store has activated the grain.
     struct ActiveElsewhere {
         std::int64_t process = 0;
         friend bool operator==(ActiveElsewhere const&, ActiveElsewhere const&) = default;
@@ -55,6 +67,7 @@ struct AskError {
             archive& boost::serialization::make_nvp("process", process);
         }
     };
+    /// The grain's store failed. If `maybe_committed` is set, the change may have been stored.
     struct StorageFailed {
         bool maybe_committed = false;
         friend bool operator==(StorageFailed const&, StorageFailed const&) = default;
@@ -63,7 +76,7 @@ struct AskError {
             archive& boost::serialization::make_nvp("maybe_committed", maybe_committed);
         }
     };
-    // The handler answered with an error of its own; prints as that error's name.
+    /// The handler replied with an error of its own, whose name this case prints.
     struct Failed {
         String name;
         friend bool operator==(Failed const&, Failed const&) = default;
@@ -96,9 +109,9 @@ struct AskError {
 
     friend bool operator==(AskError const&, AskError const&) = default;
 
-    // False only where the message certainly had no effect.
+    /// Returns false only if the message certainly had no effect, so that a retry is safe.
     bool maybe_executed() const;
-    // The name of the case, or of the handler's own error.
+    /// Returns the name of the case, or for `Failed` the name of the handler's error.
     String name() const;
 };
 

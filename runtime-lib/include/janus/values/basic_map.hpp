@@ -1,7 +1,5 @@
 #pragma once
-// BasicMap: the methods that HashMap and SortedMap have in common. `Kind` is the class that derives
-// from it, and `Table` stores the entries, which are `std::tuple<K, V>`. Copies share the table
-// until one of them changes, and may live in different threads.
+// The common base of HashMap and SortedMap.
 
 #include <cstdint>
 #include <source_location>
@@ -18,7 +16,7 @@ namespace janus {
 
 namespace detail {
 
-// A key and the place it is used at.
+// A key with the source location of its use, so that `operator[]` can report where it panicked.
 template <class K> struct KeyAt {
     template <class U>
         requires std::is_convertible_v<U const&, K> KeyAt(
@@ -33,6 +31,9 @@ template <class K> [[noreturn]] void panic_key(K const& key, std::source_locatio
 
 } // namespace detail
 
+/// The methods that `HashMap` and `SortedMap` share. `Kind` is the derived class, and `Table`
+/// stores the entries as `std::tuple<K, V>`. Copies share the table until one of them changes, and
+/// may be used by different threads.
 template <template <class, class> class Kind, class K, class V, class Table>
 class BasicMap : public Sequence<Kind<K, V>, std::tuple<K, V>> {
     using Map = Kind<K, V>;
@@ -42,14 +43,17 @@ public:
     using mapped_type = V;
     using value_type = std::tuple<K, V>;
 
+    /// Returns the number of entries.
     std::int64_t len() const
     {
         return table_.get() ? static_cast<std::int64_t>(table_.get()->size()) : 0;
     }
+    /// Returns whether there are no entries.
     bool is_empty() const { return len() == 0; }
     auto begin() const { return table_begin(table_.get()); }
     auto end() const { return table_end(table_.get()); }
 
+    /// Adds an entry, or replaces the value of an existing key.
     void set(K key, V value)
     {
         Table& table = table_.own();
@@ -59,15 +63,18 @@ public:
             std::get<1>(*entry) = std::move(value);
         }
     }
+    /// Does the same as `set`.
     void put(K key, V value) { set(std::move(key), std::move(value)); }
+    /// Does the same as `set`.
     void insert(K key, V value) { set(std::move(key), std::move(value)); }
 
+    /// Returns the value of `key`, or null if the key is absent.
     Option<V> get(K const& key) const
     {
         value_type const* const entry = entry_of(key);
         return entry ? Option<V>(std::get<1>(*entry)) : Option<V>();
     }
-    // An entry that is there gets the new value and keeps its place.
+    /// Calls `set` for every entry of `more`.
     void extend(Map const& more)
     {
         Map const held(more);
@@ -75,14 +82,19 @@ public:
             set(key, value);
         }
     }
+    /// Returns the value of `key`, or `other` if the key is absent.
     template <class U> V get_or(K const& key, U&& other) const
     {
         value_type const* const entry = entry_of(key);
         return entry ? std::get<1>(*entry) : static_cast<V>(std::forward<U>(other));
     }
+    /// Returns whether `key` is present.
     bool contains(K const& key) const { return entry_of(key) != nullptr; }
+    /// Does the same as `contains`.
     bool has(K const& key) const { return contains(key); }
+    /// Does the same as `contains`.
     bool contains_key(K const& key) const { return contains(key); }
+    /// Removes `key` and returns its value, or returns null if the key is absent.
     Option<V> remove(K const& key)
     {
         if (!contains(key)) {
@@ -92,9 +104,10 @@ public:
         auto taken = table_.own().remove(held);
         return taken ? Option<V>(std::move(std::get<1>(*taken))) : Option<V>();
     }
+    /// Removes all entries.
     void clear() { table_ = {}; }
 
-    // For reading, where the map could be written to: `[]` would make its entries its own.
+    /// Returns a value for reading, without unsharing the map. Panics with P001 for an absent key.
     V const& at(K const& key, std::source_location where = std::source_location::current()) const
     {
         value_type const* const entry = entry_of(key);
@@ -104,7 +117,8 @@ public:
         return std::get<1>(*entry);
     }
     V const& operator[](detail::KeyAt<K> wanted) const { return at(wanted.key, wanted.where); }
-    // For changes in place, `m[k].push(x)`. `m[k] = v` of Janus is `m.set(k, v)`.
+    /// Returns a value for changing it in place, as in `m[k].push(x)`. Panics with P001 for an
+    /// absent key. Janus's `m[k] = v` calls `set` instead.
     V& operator[](detail::KeyAt<K> wanted)
     {
         value_type* const entry = table_.own().change(wanted.key);
@@ -130,8 +144,8 @@ public:
     }
 
     // The next four methods first call the function with copies, and then change the map, so the
-    // function may change the map as well. If the function waits, the map must stay where it is
-    // until the task has ended.
+    // function may change the map as well. If the function waits, the map must not be moved or
+    // destroyed until the task has ended.
 
     /// Returns the value of `key`. An absent key is added with `make()` first.
     template <class F> auto get_or_insert_with(K key, F make)
@@ -180,11 +194,14 @@ public:
                 return true;
             });
     }
+    /// Returns the keys in the order of iteration.
     List<K> keys() const { return column<0>(); }
+    /// Returns the values in the order of iteration.
     List<V> values() const { return column<1>(); }
+    /// Returns the entries in the order of iteration.
     List<value_type> entries() const { return this->to_list(); }
 
-    // Equal entries; their order does not matter.
+    /// Returns whether both maps have equal entries, in any order.
     friend bool operator==(BasicMap const& a, BasicMap const& b) { return a.has_entries_of(b); }
 
 protected:

@@ -11,7 +11,7 @@
 #include <janus/values/forward.hpp>
 #include <janus/values/unit.hpp>
 
-// g++ warns of a coroutine in a header whose frame holds a lambda, although nothing is wrong.
+// g++ gives a false warning for a coroutine in a header whose frame holds a lambda.
 #pragma GCC diagnostic push
 #ifndef __clang__
 #pragma GCC diagnostic ignored "-Wsubobject-linkage"
@@ -41,7 +41,7 @@ template <class R> struct TaskValueOf {
 template <class T> struct TaskValueOf<Task<T>> {
     using type = T;
 };
-// The result of a call, once it is awaited if it has to be.
+// The result type of a call, after awaiting it if it is a task.
 template <class R> using TaskValue = typename TaskValueOf<R>::type;
 
 template <class F, class... Arguments>
@@ -139,7 +139,7 @@ auto walk(Items items, State state, Call call, Step step)
     }
 }
 
-// A `call` for `walk` that shows the function only the element.
+// Adapts a function of one element to the `call` parameter of `walk`.
 template <class F> struct OnElement {
     template <class State, class T> auto operator()(State&, T const& element)
     {

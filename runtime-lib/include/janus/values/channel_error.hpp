@@ -1,6 +1,5 @@
 #pragma once
-// ChannelError: why a channel took or gave nothing. It has the shape of a generated `error` type. A
-// value; any thread may use it.
+// The error type of channels.
 
 #include <array>
 #include <cstdint>
@@ -12,6 +11,8 @@
 
 namespace janus {
 
+/// The reason why a channel could not send or receive. It has the shape of a generated `error`
+/// type. Any thread may use it.
 struct ChannelError {
     struct ChannelClosed {
         friend bool operator==(ChannelClosed const&, ChannelClosed const&) = default;
@@ -31,7 +32,7 @@ template <> struct type_info<ChannelError> {
     static constexpr std::array<std::string_view, 1> cases{"ChannelClosed"};
 };
 
-// Where nobody handles the error.
+/// Used by generated code. Panics because a closed channel's error was not handled.
 [[noreturn]] void channel_closed(std::source_location where = std::source_location::current());
 
 } // namespace janus

@@ -1,10 +1,9 @@
 #pragma once
-// Checked arithmetic, Janus's `+ - * / % ** << >> as`. Overflow, a bad shift and a cast that does
-// not fit panic with P002, division by zero with P003, both with the place of the caller. Floats
-// follow IEEE and never panic. Usable in constant expressions; any thread may use it.
+// Checked arithmetic, Janus's `+ - * / % ** << >> as`. A panic reports the caller's location.
+// Floats follow IEEE 754 and never panic. Any thread and constant expressions may use it.
 //
-// The panic stands last in each function: g++ 12 then inlines a recursive caller as it inlines one
-// without the check.
+// The panic comes last in each function, because only then does g++ 12 inline a recursive caller as
+// well as it does without the check.
 
 #include <concepts>
 #include <cstdint>
@@ -31,6 +30,7 @@ using Place = std::source_location;
 
 } // namespace detail
 
+/// Returns `a + b`. Panics with P002 if an integer overflows.
 template <Number T>
 constexpr T add(T a, std::type_identity_t<T> b, detail::Place where = detail::Place::current())
 {
@@ -53,6 +53,7 @@ constexpr auto add(T a, T b, detail::Place where = detail::Place::current())
     return a.plus(b, where);
 }
 
+/// Returns `a - b`. Panics with P002 if an integer overflows.
 template <Number T>
 constexpr T subtract(T a, std::type_identity_t<T> b, detail::Place where = detail::Place::current())
 {
@@ -67,6 +68,7 @@ constexpr T subtract(T a, std::type_identity_t<T> b, detail::Place where = detai
     }
 }
 
+/// Returns `a * b`. Panics with P002 if an integer overflows.
 template <Number T>
 constexpr T multiply(T a, std::type_identity_t<T> b, detail::Place where = detail::Place::current())
 {
@@ -81,7 +83,8 @@ constexpr T multiply(T a, std::type_identity_t<T> b, detail::Place where = detai
     }
 }
 
-// Truncates toward zero.
+/// Returns `a / b`. Integers are truncated toward zero, and panic with P003 if `b` is 0 and with
+/// P002 on overflow.
 template <Number T>
 constexpr T divide(T a, std::type_identity_t<T> b, detail::Place where = detail::Place::current())
 {
@@ -102,7 +105,7 @@ constexpr T divide(T a, std::type_identity_t<T> b, detail::Place where = detail:
     }
 }
 
-// Has the sign of the dividend.
+/// Returns the remainder, which has the sign of `a`. Integers panic with P003 if `b` is 0.
 template <Number T>
 constexpr T remainder(T a, std::type_identity_t<T> b,
                       detail::Place where = detail::Place::current())
@@ -122,6 +125,7 @@ constexpr T remainder(T a, std::type_identity_t<T> b,
     }
 }
 
+/// Returns `-a`. Panics with P002 if an integer overflows.
 template <Number T> constexpr T negate(T a, detail::Place where = detail::Place::current())
 {
     if constexpr (std::floating_point<T>) {
@@ -156,7 +160,7 @@ constexpr T power_by_squaring(T base, N exponent, Multiply const& multiply, Plac
 
 } // namespace detail
 
-// Integers need an exponent of 0 or more (P002).
+/// Raises `base` to a power. Integers panic with P002 on overflow or a negative exponent.
 template <Number T, Number N>
 constexpr T power(T base, N exponent, detail::Place where = detail::Place::current())
 {
@@ -169,7 +173,8 @@ constexpr T power(T base, N exponent, detail::Place where = detail::Place::curre
     }
 }
 
-// Bits shifted out are lost; an amount outside [0, width) panics.
+/// Shifts left and discards the high bits. Panics with P002 if `amount` is negative or not less
+/// than the width of `T`.
 template <Integer T, Integer N>
 constexpr T shift_left(T a, N amount, detail::Place where = detail::Place::current())
 {
@@ -180,7 +185,7 @@ constexpr T shift_left(T a, N amount, detail::Place where = detail::Place::curre
     return static_cast<T>(static_cast<detail::unsigned_of<T>>(a) << amount);
 }
 
-// Arithmetic on signed integers, logical on unsigned ones.
+/// Shifts right, extending the sign of a signed integer. Panics like `shift_left`.
 template <Integer T, Integer N>
 constexpr T shift_right(T a, N amount, detail::Place where = detail::Place::current())
 {
@@ -193,14 +198,14 @@ constexpr T shift_right(T a, N amount, detail::Place where = detail::Place::curr
 
 namespace detail {
 
-// Whether an integer is a value of `To`.
+// Returns whether `To` can represent the integer.
 template <Integer To, Integer From> constexpr bool fits(From value)
 {
     To converted{};
     return !__builtin_add_overflow(value, From{}, &converted);
 }
 
-// The smallest float that is too large for `To` is exact in any float type.
+// The bound is a power of two, so it is exact in any float type.
 template <Integer To, std::floating_point From> constexpr bool fits(From value)
 {
     constexpr int bits = width_of<To> - (is_signed<To> ? 1 : 0);
@@ -217,8 +222,8 @@ template <Integer To, std::floating_point From> constexpr bool fits(From value)
 
 } // namespace detail
 
-// Janus's `x as T`: checked where it narrows, truncating from float to integer. `bool`, `char` and
-// enums convert from and to their numbers.
+/// Converts a number, Janus's `x as T`. A float is truncated to an integer, and `bool`, `char` and
+/// enums convert by their numeric values. Panics with P002 if the result does not fit.
 template <class To, class From>
 constexpr To convert(From value, detail::Place where = detail::Place::current())
 {

@@ -1,6 +1,6 @@
 #pragma once
-// How a type is copied, for the containers that do as their content does. Compile-time only. These
-// ask g++ and clang directly: the standard traits instantiate several classes for each answer.
+// Concepts that let a container be copied the way its content is. They use compiler built-ins,
+// because the standard traits instantiate several classes for each query.
 
 namespace janus::detail {
 

@@ -1,5 +1,5 @@
 #pragma once
-// DecodeError: why a text is not the JSON, base64, URL or date that was asked for. A value.
+// The error type of decoders.
 
 #include <array>
 
@@ -10,10 +10,11 @@
 
 namespace janus {
 
+/// The reason why a string is not valid JSON, base64, hex, a URL or a date. Any thread may use it.
 struct DecodeError {
     struct Invalid {
-        String place; // `jobs[2].id`, `line 3, column 7`; may be empty
-        String problem;
+        String place;   ///< Such as `jobs[2].id` or `line 3, column 7`. It may be empty.
+        String problem; ///< What is wrong at that place.
         friend bool operator==(Invalid const&, Invalid const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -24,6 +25,7 @@ struct DecodeError {
     enum class Case : std::uint8_t { Invalid };
     Variant<Invalid> value;
 
+    /// Returns `place: problem`, or only the problem if the place is empty.
     String message() const
     {
         auto const& [place, problem] = as<Invalid>(*this);

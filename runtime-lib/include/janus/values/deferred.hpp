@@ -1,7 +1,5 @@
 #pragma once
-// Deferred: runs a function when its scope is left, by whatever way; Janus's `defer`. An exception
-// that leaves the function while no other is on its way goes on to the caller; while another one
-// is, the first one goes on. Lives in one scope of one thread.
+// Janus's `defer`.
 
 #include <exception>
 #include <functional>
@@ -9,8 +7,11 @@
 
 namespace janus {
 
-// No template over the closure: its type, local to one file, must not become part of a coroutine's
-// frame (g++ warns of that where `#line` makes the source look like a header).
+/// Runs a function when its scope is left in any way. An exception from the function propagates,
+/// unless another exception is already unwinding the stack.
+///
+/// The closure's type is erased, because g++ warns about a file-local type in a coroutine frame
+/// when `#line` makes the source look like a header.
 class Deferred {
 public:
     template <class F> explicit Deferred(F function) : function_(std::move(function)) {}
@@ -24,7 +25,7 @@ public:
         }
         try {
             function_();
-        } catch (...) { // the exception under way says more
+        } catch (...) { // The first exception is the more informative one.
         }
     }
 

@@ -1,8 +1,5 @@
 #pragma once
-// Dyn<Trait>: Janus's `&dyn Trait`, some object that implements a trait. It is a handle: C++ copies
-// mean the same object, which lives as long as any of them. Where Janus stores an object that can
-// change, generated code gives it a copy of its own (trait_objects.hpp). Calling it is as safe
-// across threads as the object is. Two are equal if they mean the same object.
+// Janus's `&dyn Trait`.
 
 #include <memory>
 #include <utility>
@@ -11,12 +8,16 @@
 
 namespace janus {
 
+/// A reference-counted handle of an object that implements a trait. Copies refer to the same
+/// object, and compare equal. When a program stores a mutable object, generated code gives the
+/// handle its own copy (trait_objects.hpp). Calls are as thread-safe as the object is.
 template <class Trait> class Dyn {
 public:
-    /// Replaces the handle by one whose object nobody else can reach.
+    /// A function that makes a handle the only owner of its object, by copying if necessary.
     using Separate = void (*)(std::shared_ptr<Trait>& handle);
 
-    Dyn() = default; // gets its object before anybody looks at it
+    /// Creates an empty handle, which must be assigned before it is used.
+    Dyn() = default;
     /// `how` is null for an object that never changes, which handles may therefore share.
     explicit Dyn(std::shared_ptr<Trait> object, Separate how = nullptr)
         : object_(std::move(object)), separate_(how)
@@ -24,14 +25,14 @@ public:
 
     Trait* operator->() const { return object_.get(); }
 
-    /// Makes this handle mean a copy of the object, if other handles could see it change.
+    /// Makes this handle refer to a copy of the object, if other handles could see it change.
     void separate()
     {
         if (separate_ != nullptr) {
             separate_(object_);
         }
     }
-    /// Returns whether other handles mean the same object.
+    /// Returns whether other handles refer to the same object.
     bool is_shared() const { return object_.use_count() > 1; }
 
     String to_text() const { return String("&dyn"); }

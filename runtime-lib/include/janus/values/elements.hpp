@@ -45,8 +45,8 @@ template <class Items> auto as_sequence(Items const& items)
     }
 }
 
-// Hands out the elements of a collection one at a time. The position stays valid when the cursor
-// is moved, because moving a collection does not move its elements.
+// Returns the elements of a collection one at a time. The position stays valid when the cursor is
+// moved, because moving a collection does not move its elements.
 template <class Items> class Cursor {
 public:
     explicit Cursor(Items items) : items_(std::move(items)), at_(items_.begin()) {}
@@ -67,7 +67,7 @@ private:
     decltype(items_.begin()) at_;
 };
 
-// Returns an object whose `next()` hands out the elements. An iterator is one already.
+// Returns an object whose `next()` yields the elements. An iterator is returned as it is.
 template <class Items> auto cursor_of(Items const& items)
 {
     if constexpr (requires { items.next(); }) {

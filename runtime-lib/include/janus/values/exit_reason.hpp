@@ -1,7 +1,5 @@
 #pragma once
-// ExitReason: why an actor ended, as hooks and monitors see it. It has the shape of a generated
-// union; prints as `normal`, `shutdown`, `killed`, `error(name)`, `panic(code)`, `noproc` or
-// `pledge`. A value; any thread may use it.
+// The reason why an actor ended.
 
 #include <array>
 #include <cstdint>
@@ -15,6 +13,8 @@
 
 namespace janus {
 
+/// The reason why an actor ended, as hooks and monitors see it. It has the shape of a generated
+/// union. Any thread may use it.
 struct ExitReason {
 #define JANUS_PLAIN_CASE(Name)                                         \
     struct Name {                                                      \
@@ -44,11 +44,12 @@ struct ExitReason {
 
     Variant<normal, shutdown, killed, error, panic, noproc, pledge> value;
 
-    // Everything but `normal` and `shutdown`.
+    /// Returns true for every reason except `normal` and `shutdown`.
     bool is_abnormal() const
     {
         return value.index() >= 2;
     }
+    /// Returns `normal`, `shutdown`, `killed`, `error(name)`, `panic(code)`, `noproc` or `pledge`.
     String to_text() const;
 
     friend bool operator==(ExitReason const&, ExitReason const&) = default;

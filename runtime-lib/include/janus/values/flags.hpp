@@ -1,6 +1,6 @@
 #pragma once
-// Sets of flags: what `|`, `&`, `^`, `~` and `has` mean for a Janus `flags` type, an enum class
-// whose cases are powers of two. Pure functions of values; any thread.
+// The operators of a Janus `flags` type, which is an enum class whose cases are powers of two. The
+// functions are pure.
 
 #include <cstdint>
 #include <string>
@@ -28,7 +28,7 @@ template <class F> constexpr F flags_of(std::int64_t bits)
     return static_cast<F>(static_cast<std::underlying_type_t<F>>(bits));
 }
 
-// `Read | Write`; `none` if no flag is set.
+// Writes `Read | Write`, or `none` if no flag is set.
 template <Flags F> void write_flags(std::string& out, F flags)
 {
     std::size_t const begin = out.size();
@@ -46,19 +46,22 @@ template <Flags F> void write_flags(std::string& out, F flags)
 
 } // namespace detail
 
+/// Returns the flags that are set in either argument.
 template <class F> constexpr F flags_or(F a, F b)
 {
     return detail::flags_of<F>(detail::flag_bits(a) | detail::flag_bits(b));
 }
+/// Returns the flags that are set in both arguments.
 template <class F> constexpr F flags_and(F a, F b)
 {
     return detail::flags_of<F>(detail::flag_bits(a) & detail::flag_bits(b));
 }
+/// Returns the flags that are set in exactly one argument.
 template <class F> constexpr F flags_xor(F a, F b)
 {
     return detail::flags_of<F>(detail::flag_bits(a) ^ detail::flag_bits(b));
 }
-// Every flag of the type that is not in `flags`.
+/// Returns every flag of the type that is not set in `flags`.
 template <class F> constexpr F flags_not(F flags)
 {
     std::int64_t all = 0;
@@ -67,6 +70,7 @@ template <class F> constexpr F flags_not(F flags)
     }
     return detail::flags_of<F>(all & ~detail::flag_bits(flags));
 }
+/// Returns whether all flags of `wanted` are set.
 template <class F> constexpr bool flags_has(F flags, F wanted)
 {
     return flags_and(flags, wanted) == wanted;

@@ -1,7 +1,5 @@
 #pragma once
-// footprint(value): the bytes a value holds outside itself, roughly; with `sizeof` it is what a
-// message counts for in a mailbox. Derived from the fields; of a long collection only the first
-// elements are looked at, so that a send takes constant time. Any thread may use it.
+// Estimates the memory that a value uses.
 
 #include <cstddef>
 #include <string_view>
@@ -13,6 +11,9 @@
 
 namespace janus {
 
+/// Returns an estimate of the heap bytes that a value holds. A message counts against its mailbox's
+/// limit with this number plus its `sizeof`. Only the first 32 elements of a collection are
+/// sampled, so that a send takes constant time. Any thread may call it.
 template <class T> std::size_t footprint(T const& value)
 {
     using namespace detail;

@@ -1,8 +1,5 @@
 #pragma once
-// Foreign<T>: a value of a C++ class that Janus only holds and passes on, `extern type`. Copies
-// mean the same object, which is destroyed with the last of them. Functions that take a `T&` or
-// `T const&` take it, functions that return a T or a std::unique_ptr<T> make one. As safe across
-// threads as T is.
+// Janus's `extern type`.
 
 #include <memory>
 #include <type_traits>
@@ -13,6 +10,9 @@
 
 namespace janus {
 
+/// A handle of a C++ object that Janus code can only hold and pass on. Copies refer to the same
+/// object, which is destroyed with the last copy. It converts to `T&`, and from a `T` or a smart
+/// pointer to one. It is as thread-safe as `T` is.
 template <class T> class Foreign {
 public:
     Foreign() = default;
@@ -20,7 +20,7 @@ public:
         requires(std::is_same_v<U, T>)
     Foreign(U&& object) : object_(std::make_shared<T>(std::move(object)))
     {
-        // clang may keep the argument in a coroutine's frame, which is not aligned any further.
+        // clang may keep the argument in a coroutine frame, which is aligned to only 16 bytes.
         static_assert(alignof(U) <= 16, "return a type that is aligned to more than 16 bytes to "
                                         "Janus in a std::unique_ptr");
     }

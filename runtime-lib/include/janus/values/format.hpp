@@ -1,7 +1,5 @@
 #pragma once
-// format_text(value, spec): one piece `{value:spec}` of an interpolated string. The specification
-// is `[fill][<|>|^][0][width][.digits][f|e|x|X|b|o]`. The transpiler checks it; a wrong one panics
-// with P004. Any thread may use it.
+// Format specifications in interpolated strings.
 
 #include <string_view>
 #include <type_traits>
@@ -20,6 +18,9 @@ String format_string(std::string_view text, std::string_view spec);
 
 } // namespace detail
 
+/// Formats the piece `{value:spec}` of an interpolated string. The specification has the form
+/// `[fill][<|>|^][0][width][.digits][f|e|x|X|b|o]`, and an invalid one panics with P004. Any thread
+/// may call it.
 template <class T> String format_text(T const& value, std::string_view spec)
 {
     if constexpr (Integer<T>) {

@@ -1,5 +1,5 @@
 #pragma once
-// Names of the value types, for headers that only mention them. Declares nothing else.
+// Forward declarations of the value types.
 
 namespace janus {
 

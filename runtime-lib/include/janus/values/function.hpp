@@ -1,7 +1,5 @@
 #pragma once
-// Function<R(A…)>: a stored closure, Janus's `fn(A) -> R`. Copies share the closure, hence its
-// captured `var` cells. One made without a closure must get one before it is called.
-// Calling it is as safe across threads as the closure itself.
+// Janus's `fn(A) -> R`.
 
 #include <functional>
 #include <type_traits>
@@ -16,28 +14,32 @@ namespace janus {
 
 namespace detail {
 
-// A closure that gives nothing serves where a Unit is wanted: `R` of a generic function is one
-// then.
+// A closure that returns void is accepted for the result Unit, which is how generic code spells
+// void.
 template <class F, class R, class... Arguments>
 concept InvocableAs = std::is_invocable_r_v<R, F, Arguments...> ||
     (std::is_same_v<R, Unit>&& std::is_void_v<std::invoke_result_t<F, Arguments...>>);
 
 } // namespace detail
 
+/// A type-erased closure. Copies share the closure, and therefore its captured variables. Calls are
+/// as thread-safe as the closure is.
 template <class R, class... Arguments> class Function<R(Arguments...)> {
 public:
     template <class F>
         requires(!std::is_same_v<std::remove_cvref_t<F>, Function> &&
                  detail::InvocableAs<std::decay_t<F>&, R, Arguments...>)
     Function(F&& closure) : closure_(new Holder<std::decay_t<F>>(std::forward<F>(closure))) {}
+    /// Creates an empty function, which must be assigned before it is called.
     Function() noexcept {}
-    // Around a closure whose first parameter is this function. It may keep it: no cycle, as the
-    // closure holds none of itself.
+    /// Wraps a closure that receives the resulting function as its first argument. The closure does
+    /// not store that function, so there is no reference cycle.
     template <class F> static Function recursive(F closure)
     {
         return Function(new Itself<F>(std::move(closure)));
     }
 
+    /// Calls the closure.
     R operator()(Arguments... arguments) const
     {
         return closure_->call(std::forward<Arguments>(arguments)...);

@@ -1,6 +1,5 @@
 #pragma once
-// Fused: `xs.map(f).filter(g).sum()` as one loop, without the lists in between. Each element goes
-// through all steps before the next one. A view for one expression, whose functions do not wait.
+// Loop fusion for chains of adapters.
 
 #include <cstdint>
 #include <utility>
@@ -10,7 +9,9 @@
 
 namespace janus {
 
-// `Feed` does what `Sequence::feed` does.
+/// Used by generated code. Runs a chain such as `xs.map(f).filter(g).sum()` as one loop without
+/// intermediate lists. It is a view that lives for one expression, and its functions must not wait.
+/// `Feed` is a callable with the contract of `Sequence::feed`.
 template <class T, class Feed> class Fused : public Sequence<Fused<T, Feed>, T> {
 public:
     explicit Fused(Feed source) : feed_(std::move(source)) {}
@@ -42,6 +43,7 @@ private:
     Feed feed_;
 };
 
+/// Used by generated code. Starts a fused chain over `items`, which must outlive the chain.
 template <class Items> auto fused(Items const& items)
 {
     auto source = [&items](auto const& sink) { return items.feed(sink); };

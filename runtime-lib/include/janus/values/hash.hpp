@@ -1,7 +1,5 @@
 #pragma once
-// hash_of(value): a 64-bit hash of any Janus value, derived from its fields. Equal values have
-// equal hashes, also across processes of one build. Not for passwords, and not stable between
-// releases. Any thread may use it.
+// Hashing of Janus values.
 
 #include <bit>
 #include <cstdint>
@@ -14,6 +12,9 @@
 
 namespace janus {
 
+/// Returns a 64-bit hash that is derived from the fields of a value. Equal values have equal hashes
+/// in all processes of one build. The hash is not cryptographic and may change between releases.
+/// Any thread may call it.
 template <class T> std::uint64_t hash_of(T const& value);
 
 namespace detail {
@@ -30,7 +31,7 @@ constexpr std::uint64_t combine(std::uint64_t seed, std::uint64_t next)
 
 std::uint64_t hash_bytes(std::string_view bytes) noexcept;
 
-// Beside the type, where a type that implements Janus's `Hash` has it.
+// A type that implements Janus's `Hash` has a `janus_hash`, found by argument-dependent lookup.
 template <class T>
 concept HasCustomHash = requires(T const& value)
 {

@@ -1,7 +1,7 @@
 #pragma once
-// detail::HashTable: what HashMap and Set are made of. Entries lie in a dense array in insertion
-// order; a table of 32-bit positions with linear probing finds them. A removed entry leaves a hole
-// that the next rebuild closes. Not shared between threads; the owners see to that.
+// HashTable is the storage of HashMap and Set. Entries are kept in a dense array in insertion
+// order, and are found through an index of 32-bit positions with linear probing. A removed entry
+// leaves a hole until the next rebuild. The table is not thread-safe; its owners copy on write.
 
 #include <cstddef>
 #include <cstdint>
@@ -28,7 +28,8 @@ template <class Entry, class KeyOf> class HashTable {
 public:
     struct Slot {
         std::uint32_t hash;
-        std::uint32_t number; // for the journal: ascending while there is one
+        // Identifies the entry in the journal; ascending while a journal is open
+        std::uint32_t number;
         Option<Entry> entry;
     };
 
@@ -51,12 +52,12 @@ public:
         return &*slots_[at].entry;
     }
 
-    // The entry with that key and whether it is new, in which case `make()` built it.
+    // Returns the entry with that key, and whether it was just created by `make()`.
     template <class Key, class Make> std::pair<Entry*, bool> insert(Key const& key, Make make)
     {
         auto const hash = static_cast<std::uint32_t>(hash_of(key));
         if (std::size_t const at = position(key, hash); at != missing) {
-            if constexpr (!std::is_same_v<Key, Entry>) { // a set has nothing to change
+            if constexpr (!std::is_same_v<Key, Entry>) { // An element of a set cannot change.
                 journal_.note(slots_[at].number);
             }
             return {&*slots_[at].entry, false};
@@ -93,7 +94,7 @@ private:
     static constexpr std::size_t missing = static_cast<std::size_t>(-1);
     static constexpr std::uint32_t unused = 0xFFFFFFFF;
 
-    // A hole stays in the index until the next rebuild: probing walks over it.
+    // A hole stays in the index until the next rebuild, and probing skips it.
     template <class Key> std::size_t position(Key const& key, std::uint32_t hash) const
     {
         if (index_.empty()) {
@@ -120,7 +121,7 @@ private:
         }
         index_[at] = static_cast<std::uint32_t>(slot);
     }
-    // Closes the holes, then makes room for twice the entries.
+    // Removes the holes, and sizes the index so that the number of entries can double.
     void rebuild()
     {
         if (size_ >= unused / 4) {
@@ -155,7 +156,7 @@ private:
     Journal journal_;
 };
 
-// Walks the entries of a table, over the holes.
+// Iterates over the entries of a table and skips the holes.
 template <class Entry, class Slot> class TableIterator {
 public:
     using value_type = Entry;

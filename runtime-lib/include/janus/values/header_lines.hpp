@@ -1,17 +1,17 @@
 #pragma once
-// Where the code of generated headers comes from. Such a header holds no line numbers of its
-// source, so that a comment edited there compiles nobody else anew; the module's own file tells
-// them here, before `main`. Used by generated code.
+// Maps the lines of a generated header to its Janus source. The header itself has no source line
+// numbers, so that editing a comment does not recompile the modules that include it.
 
 #include <initializer_list>
 #include <utility>
 
 namespace janus {
 
+/// Used by generated code. A module's source file defines one to register its map before `main`.
 class HeaderLines {
 public:
-    // The code from line `first` of the header on comes from line `second` of the source on, up to
-    // the next pair; from none if that is 0. Both texts live as long as the program.
+    /// Each pair maps the header's lines from `first` up to the next pair to the source's lines
+    /// from `second` on, or to nothing if `second` is 0. Both strings must have static storage.
     HeaderLines(char const* header, char const* source,
                 std::initializer_list<std::pair<int, int>> lines);
 };

@@ -1,8 +1,5 @@
 #pragma once
-// Hoisted: the elements of a list, or of its row `list[row]`, for a loop that does nothing to the
-// list but read and write those. Where they are and whether they are shared is looked up before the
-// loop; each access is left with one comparison at most. Where that fails the list itself is asked,
-// so panics, copies and journals come exactly when they would have.
+// Moves the bounds and sharing checks of a list out of a loop.
 
 #include <cstdint>
 #include <type_traits>
@@ -13,7 +10,8 @@
 
 namespace janus {
 
-// Has the loop compiled twice: told that its positions are in bounds, and not (loop versioning).
+/// Used by generated code. Compiles the loop twice, once with and once without the knowledge that
+/// its positions are in bounds (loop versioning).
 template <class Loop> [[gnu::flatten]] inline void versioned(bool in_bounds, Loop loop)
 {
     if (in_bounds) [[likely]] {
@@ -23,7 +21,10 @@ template <class Loop> [[gnu::flatten]] inline void versioned(bool in_bounds, Loo
     }
 }
 
-// `L` is const if the loop only reads.
+/// Used by generated code. Caches the address and the length of a list, or of its row `list[row]`,
+/// for a loop that only reads and writes elements. Each access then needs at most one comparison.
+/// If that fails, the access falls back to the list, so panics, copies and journal entries happen
+/// as they would otherwise. `L` is const if the loop only reads.
 template <class L, bool is_row> class Hoisted {
     using T = typename std::conditional_t<is_row, typename L::value_type, L>::value_type;
 
@@ -33,14 +34,16 @@ public:
         look_up();
     }
 
+    /// Returns whether a position can be accessed directly.
     bool has(Index index) const { return static_cast<detail::Length>(index.value) < length_; }
-    // Ascending ones.
+    /// Returns whether `has` is true for all positions, which must be ascending.
     template <class Positions> bool has_all(Positions const& positions) const
     {
         auto const all = indexed(positions);
         return has(all.nth(0)) && has(all.nth(all.length - 1));
     }
 
+    /// Returns an element for reading.
     [[gnu::always_inline]] T const& at(Index index, bool in_bounds = false) const
     {
         if (in_bounds || has(index)) [[likely]] {
@@ -48,7 +51,7 @@ public:
         }
         if constexpr (std::is_const_v<L>) {
             ask(list_, row_, index);
-            __builtin_unreachable(); // it has panicked
+            __builtin_unreachable(); // `ask` has panicked.
         } else if constexpr (is_row) {
             return list_.at(Index(row_, index.where))[index];
         } else {
@@ -56,6 +59,7 @@ public:
         }
     }
 
+    /// Returns an element for writing.
     [[gnu::always_inline]] T& own(Index index, bool in_bounds = false)
     {
         if (in_bounds || has(index)) [[likely]] {
@@ -96,7 +100,7 @@ private:
     L& list_;
     std::int64_t row_;
     T* first_ = nullptr;
-    detail::Length length_ = 0; // none while a write would move them
+    detail::Length length_ = 0; // 0 while a write would have to copy the elements
 };
 
 template <class L> Hoisted(L&) -> Hoisted<L, false>;

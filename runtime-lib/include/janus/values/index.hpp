@@ -1,6 +1,5 @@
 #pragma once
-// Index: an element position together with the place in the source that uses it, so that `xs[i]`
-// can say where it went out of bounds. Made implicitly from any integer.
+// Checked positions in collections.
 
 #include <cstddef>
 #include <cstdint>
@@ -11,6 +10,8 @@
 
 namespace janus {
 
+/// A position together with the source location that uses it, so that `xs[i]` can report where it
+/// went out of bounds. It converts implicitly from any integer.
 struct Index {
     template <Integer I>
     constexpr Index(I position, std::source_location at = std::source_location::current())
@@ -20,7 +21,7 @@ struct Index {
     std::int64_t value;
     std::source_location where;
 
-    // The position as an offset; panics with P001 unless it lies in [0, length).
+    /// Returns the position as an offset. Panics with P001 unless `0 <= value < length`.
     constexpr std::size_t within(std::size_t length) const
     {
         if (static_cast<std::uint64_t>(value) >= length) [[unlikely]] {

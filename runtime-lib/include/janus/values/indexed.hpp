@@ -1,6 +1,6 @@
 #pragma once
-// Indexed: the elements of lists and ranges by position, so that a loop over `xs.enumerate()`,
-// `xs.zip(ys)` or `xs.reversed()` makes no list. A view: its lists must outlive it, unchanged.
+// Views that let a loop over `xs.enumerate()`, `xs.zip(ys)` or `xs.reversed()` run without building
+// a list.
 
 #include <cstdint>
 #include <tuple>
@@ -10,6 +10,8 @@
 
 namespace janus {
 
+/// Used by generated code. A view of `length` elements, which `nth` returns by position. The
+/// underlying lists must outlive the view and must not change.
 template <class Nth> struct Indexed {
     struct Iterator {
         Nth nth;
@@ -28,6 +30,7 @@ template <class Nth> struct Indexed {
 
 template <class Nth> Indexed(detail::Length, Nth) -> Indexed<Nth>;
 
+/// Used by generated code. Returns a view of a list or a range, or passes a view through.
 template <class Nth> Indexed<Nth> indexed(Indexed<Nth> view)
 {
     return view;
@@ -39,7 +42,7 @@ template <class T> auto indexed(List<T> const& list)
     return Indexed{static_cast<detail::Length>(list.len()), nth};
 }
 
-// Of at most 64 bits. Of all 2^64 numbers one is left out, which no loop lives to see.
+/// `T` has at most 64 bits. A range of all 2^64 numbers loses its last one, which no loop reaches.
 template <class T> auto indexed(Range<T> range)
 {
     using detail::Length;
@@ -50,6 +53,7 @@ template <class T> auto indexed(Range<T> range)
     return Indexed{range.is_empty() ? 0 : length == 0 ? ~Length{0} : length, nth};
 }
 
+/// Used by generated code. Returns a view of pairs of a position and its element.
 template <class Items> auto enumerated(Items const& items)
 {
     auto const view = indexed(items);
@@ -60,6 +64,7 @@ template <class Items> auto enumerated(Items const& items)
     return Indexed{view.length, nth};
 }
 
+/// Used by generated code. Returns a view of pairs that is as long as the shorter argument.
 template <class Left, class Right> auto zipped(Left const& left, Right const& right)
 {
     auto const a = indexed(left);
@@ -69,6 +74,7 @@ template <class Left, class Right> auto zipped(Left const& left, Right const& ri
     return Indexed{a.length < b.length ? a.length : b.length, nth};
 }
 
+/// Used by generated code. Returns a view in reverse order.
 template <class Items> auto backwards(Items const& items)
 {
     auto const view = indexed(items);

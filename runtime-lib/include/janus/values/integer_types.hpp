@@ -1,6 +1,5 @@
 #pragma once
-// The integer types of Janus that C++ has no standard name for, and the concepts that name
-// "an integer of Janus" and "a number of Janus". Constants only; any thread may use them.
+// The 128-bit integers, and concepts for Janus's numeric types.
 
 #include <concepts>
 #include <cstdint>
@@ -9,15 +8,18 @@
 
 namespace janus {
 
+/// Janus's `i128`.
 __extension__ typedef __int128 i128;
+/// Janus's `u128`.
 __extension__ typedef unsigned __int128 u128;
 
-// All integers of Janus. `bool` and character types are not numbers there.
+/// An integer type of Janus. `bool` and the Unicode character types are excluded.
 template <class T>
 concept Integer = std::same_as<T, i128> || std::same_as<T, u128> ||
     (std::integral<T> && !std::same_as<T, bool> && !std::same_as<T, char32_t> &&
      !std::same_as<T, wchar_t> && !std::same_as<T, char16_t> && !std::same_as<T, char8_t>);
 
+/// An integer or floating-point type.
 template <class T>
 concept Number = Integer<T> || std::floating_point<T>;
 
@@ -40,11 +42,12 @@ template <class T> inline constexpr int width_of = static_cast<int>(sizeof(T) * 
 
 } // namespace detail
 
-// `i64.MAX` and `i64.MIN`.
+/// The largest value of an integer type, as in `i64.MAX`.
 template <Integer T>
 inline constexpr T max_of = detail::is_signed<T>
                                 ? static_cast<T>(static_cast<detail::unsigned_of<T>>(-1) >> 1)
                                 : static_cast<T>(-1);
+/// The smallest value of an integer type, as in `i64.MIN`.
 template <Integer T>
 inline constexpr T min_of = detail::is_signed<T> ? static_cast<T>(-max_of<T> - 1) : T{};
 

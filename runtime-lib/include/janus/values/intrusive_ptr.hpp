@@ -1,6 +1,7 @@
 #pragma once
-// detail::IntrusivePtr<T>: shares an object that counts its owners itself. One word, unlike a
-// `std::shared_ptr`, for handles that are copied into each call. Copies may live in any thread.
+// IntrusivePtr shares an object that holds its own reference count. It is one word, half the size
+// of a `std::shared_ptr`, which suits handles that are copied often. Copies may be used by
+// different threads.
 
 #include <atomic>
 #include <cstddef>
@@ -8,7 +9,7 @@
 
 namespace janus::detail {
 
-// The base of such an object.
+// The base class of objects that an IntrusivePtr can own.
 class RefCounted {
 public:
     RefCounted(RefCounted const&) = delete;
@@ -27,7 +28,7 @@ private:
 template <class T> class IntrusivePtr {
 public:
     IntrusivePtr() noexcept = default;
-    // Null, made by `new`, or owned by others already.
+    // `object` is null, newly allocated with `new`, or already owned by other IntrusivePtrs.
     explicit IntrusivePtr(T* object) noexcept : object_(object)
     {
         if (object_ != nullptr) {

@@ -1,6 +1,5 @@
 #pragma once
-// IoError: why a file, a folder or another program could not be used. Has the shape of a generated
-// `error` type. A value; any thread may use it.
+// The error type of files and child processes.
 
 #include <array>
 #include <cstdint>
@@ -14,6 +13,8 @@
 
 namespace janus {
 
+/// The reason why an operation on a file, a directory or a child process failed. It has the shape
+/// of a generated `error` type. Any thread may use it.
 struct IoError {
 #define JANUS_PLAIN_CASE(Name)                                         \
     struct Name {                                                      \
@@ -28,6 +29,7 @@ struct IoError {
     JANUS_PLAIN_CASE(NotEmpty);
     JANUS_PLAIN_CASE(Closed);
 #undef JANUS_PLAIN_CASE
+    /// Any other failure, described by `message`.
     struct Other {
         String message;
         friend bool operator==(Other const&, Other const&) = default;
@@ -50,7 +52,7 @@ struct IoError {
     Variant<NotFound, Denied, AlreadyExists, IsDirectory, NotADirectory, NotEmpty, Closed, Other>
         value;
 
-    // The error of a failed system call.
+    /// Returns the error that corresponds to an `errno` value.
     static IoError from_errno(int number);
 
     friend bool operator==(IoError const&, IoError const&) = default;

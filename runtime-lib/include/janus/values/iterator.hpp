@@ -1,7 +1,5 @@
 #pragma once
-// Iter<T>: Janus's lazy sequences, `xs.iter()`. The adapters of Sequence that produce elements do
-// nothing until an element is asked for, so their functions must not wait. A handle: copies go
-// through the same elements, each of which comes once. Belongs to one actor.
+// Janus's lazy iterators, `xs.iter()`.
 
 #include <cstdint>
 #include <memory>
@@ -14,9 +12,12 @@
 
 namespace janus {
 
+/// A lazy sequence. Adapters that produce elements do nothing until an element is requested, so
+/// their functions must not wait. Copies share one position, so each element is returned only once.
+/// An iterator belongs to one actor.
 template <class T> class Iter : public Sequence<Iter<T>, T> {
 public:
-    // Something elements come from.
+    /// A producer of elements. `next` returns null at the end.
     class Source {
     public:
         Source() = default;
@@ -26,7 +27,9 @@ public:
         virtual Option<T> next() = 0;
     };
 
+    /// Creates an iterator without elements.
     Iter() = default;
+    /// Creates an iterator over the elements that `source` produces.
     explicit Iter(std::shared_ptr<Source> source) : source_(std::move(source)) {}
     /// Returns an iterator over the elements that a collection has now.
     template <class Items> static Iter over(Items const& items)
@@ -35,18 +38,20 @@ public:
     }
     static Iter over(Iter const& items) { return items; }
 
+    /// Returns the next element, or null at the end.
     Option<T> next() const
     {
         // An adapter's function may assign to the variable that holds this iterator.
         return source_ ? Iter(*this).pull() : Option<T>();
     }
 
+    /// Returns an iterator over these elements followed by the elements of `other`.
     template <class Items> Iter chain(Items const& other) const
     {
         return Iter<Iter>::over(List<Iter>{*this, over(other)}).flatten();
     }
 
-    /// Reads all elements when the first one is asked for.
+    /// Returns the elements in reverse order. Requesting the first one reads all of them.
     Iter rev() const
     {
         return Iter<Iter>::over(List<Iter>::filled(*this, 1)).flat_map([](Iter const& all) {
@@ -81,7 +86,9 @@ public:
         return Iter<U>::calling(std::move(produce));
     }
 
+    /// The sentinel of a range-based `for` loop.
     struct End {};
+    /// The iterator of a range-based `for` loop. It consumes the elements.
     class Position {
     public:
         explicit Position(Iter from) : from_(std::move(from)), element_(from_.pull()) {}
@@ -139,28 +146,34 @@ private:
     std::shared_ptr<Source> source_;
 };
 
-// The functions of `std.iter`, which begin with any collection.
+// The functions of `std.iter`. Each accepts any collection.
 
+/// Returns an iterator over the elements.
 template <class Items> auto iter_from(Items const& items)
 {
     return Iter<typename Items::value_type>::over(items);
 }
+/// Returns an iterator over `function(element)`.
 template <class Items, class F> auto iter_map(Items const& items, F function)
 {
     return iter_from(items).map(std::move(function));
 }
+/// Returns an iterator over the elements for which `keep` is true.
 template <class Items, class F> auto iter_filter(Items const& items, F keep)
 {
     return iter_from(items).filter(std::move(keep));
 }
+/// Returns an iterator over the first `count` elements.
 template <class Items> auto iter_take(Items const& items, std::int64_t count)
 {
     return iter_from(items).take(count);
 }
+/// Returns an iterator over the elements after the first `count`.
 template <class Items> auto iter_skip(Items const& items, std::int64_t count)
 {
     return iter_from(items).skip(count);
 }
+/// Combines the elements from left to right, beginning with `start`.
 template <class Items, class A, class F> A iter_fold(Items const& items, A start, F&& function)
 {
     return iter_from(items).fold(std::move(start), function);

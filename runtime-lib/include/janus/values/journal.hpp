@@ -1,7 +1,7 @@
 #pragma once
-// Journal: which elements of a collection were added, changed or removed since a baseline. Only the
-// collections in a large state of a grain have one (decision 74). It is part of the collection's
-// content: copied with it, and changed only by its sole owner.
+// A Journal records which elements of a collection were added, changed or removed since a baseline.
+// Only the collections in a large grain state have one (decision 74). The journal is copied with
+// the collection's content, and only the sole owner of that content changes it.
 
 #include <cstddef>
 #include <cstdint>
@@ -11,7 +11,7 @@ namespace janus::detail {
 
 class Journal {
 public:
-    // Elements are numbered in their order, and keep their numbers while others come and go.
+    // Elements are numbered in order, and keep their numbers when others are added or removed.
     using Number = std::int64_t;
 
     Journal() = default;
@@ -26,31 +26,33 @@ public:
     }
 
     bool is_open() const noexcept { return notes_ != nullptr; }
-    // Of the element at this offset from the first number. Closes the journal once it would be
-    // cheaper to look at all elements.
+    // Records a change of the element at this offset from `front()`. Closes the journal once it
+    // would be cheaper to compare all elements.
     void note(std::size_t offset) noexcept
     {
         if (notes_) [[unlikely]] {
             write(offset);
         }
     }
-    // The first element has gone (1), or one was put in front of it (-1).
+    // Records that the first element was removed (1), or that one was inserted before it (-1).
     void shift(int by) noexcept
     {
         if (notes_) [[unlikely]] {
             move_front(by);
         }
     }
-    // Anything may have changed.
+    // Stops recording, so every element must be treated as changed.
     void close() noexcept;
 
-    // -- for who stores the collection
-    // Opens it without notes, and gives a baseline that no other one ever has.
+    // The remaining methods are for the code that stores the collection.
+
+    // Opens an empty journal, and returns a baseline id that is unique in the process.
     std::uint64_t begin(std::size_t elements);
-    // 0 if it is closed.
+    // Returns the baseline id, or 0 if the journal is closed.
     std::uint64_t baseline() const noexcept;
+    // Returns the number of the first element. The journal must be open.
     Number front() const noexcept;
-    // Ascending, each once.
+    // Returns the recorded numbers in ascending order, without duplicates.
     std::vector<Number> noted() const;
 
 private:
@@ -63,7 +65,7 @@ private:
     Notes* notes_ = nullptr;
 };
 
-// The one friend of the collections that knows where their journals are.
+// The only friend of the collections that may access their journals.
 struct JournalAccess;
 
 } // namespace janus::detail

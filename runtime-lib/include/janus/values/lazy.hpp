@@ -1,7 +1,5 @@
 #pragma once
-// Lazy<T>: a module-level variable of a script, which is made while the program runs, where its
-// `let` or `var` stands. Reading it before that panics. It is never destroyed: what it holds may
-// speak of actors, which are gone when the process ends. Any thread may read it.
+// Module-level variables of scripts.
 
 #include <atomic>
 #include <memory>
@@ -12,6 +10,9 @@
 
 namespace janus {
 
+/// Used by generated code. Holds a script's module-level variable, which is initialized when the
+/// program reaches its declaration. The content is never destroyed, because it may refer to actors
+/// that no longer exist when the process exits. Any thread may read it.
 template <class T> class Lazy {
 public:
     Lazy() noexcept {}
@@ -19,7 +20,7 @@ public:
     Lazy& operator=(Lazy const&) = delete;
     ~Lazy() {}
 
-    // Again in a program that is run again, as in simulations.
+    /// Initializes the variable, or assigns to it when a simulation runs the program again.
     void make(T value)
     {
         if (is_made_.load(std::memory_order_relaxed)) {
@@ -29,6 +30,7 @@ public:
         std::construct_at(std::addressof(content_), std::move(value));
         is_made_.store(true, std::memory_order_release);
     }
+    /// Returns the variable. Panics if it has not been initialized yet.
     T& value(std::source_location where = std::source_location::current())
     {
         if (!is_made_.load(std::memory_order_acquire)) [[unlikely]] {

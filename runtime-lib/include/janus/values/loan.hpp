@@ -16,9 +16,9 @@ namespace janus {
 
 namespace detail {
 
-/// Ends a loan whose value has been apart from its place since it was equal to `base`. Whichever
-/// side has changed wins; if both have, it panics with P007. A place that no longer exists was
-/// removed together with what is written to it.
+/// Ends a loan whose value was equal to `base` when it was separated from its place. The side that
+/// has changed wins, and if both have, it panics with P007. If the place no longer exists, the lent
+/// value is discarded.
 template <class Route, class T> void write_back(PlaceOf<Route> const& place, T const& base, T& lent)
 {
     T const* const current = place.find();
@@ -32,12 +32,12 @@ template <class Route, class T> void write_back(PlaceOf<Route> const& place, T c
     }
 }
 
-/// Ends a loan that an exception has cut short, so that what was written until then stays.
+/// Ends a loan that an exception has interrupted, so that the writes made until then are kept.
 template <class AnyLoan> void end_quietly(AnyLoan& loan) noexcept
 {
     try {
         loan.end();
-    } catch (...) { // The exception that is under way says more.
+    } catch (...) { // The first exception is the more informative one.
     }
 }
 
@@ -77,8 +77,8 @@ private:
 };
 
 /// Lends an element of a list, or a part of one, to one call without copying it. Copies of the list
-/// do not share the element meanwhile. If the list moves to other storage, the element stays behind
-/// and the loan continues like a `CopiedLoan`.
+/// do not share the element meanwhile. If the list is reallocated, the element stays in the old
+/// storage and the loan continues like a `CopiedLoan`.
 template <class Route> class Loan {
 public:
     static_assert(Route::is_pinnable);
@@ -98,8 +98,8 @@ public:
     Value& operator*() { return *lent_; }
     Value* operator->() { return lent_; }
 
-    /// Writes the element back if the list has moved. Panics with P007 if both the element that
-    /// stayed behind and the one in the list have changed since.
+    /// Writes the element back if the list has been reallocated. Panics with P007 if the element
+    /// has since changed in both the old and the new storage.
     void end()
     {
         Value* const lent = std::exchange(lent_, nullptr);
@@ -133,11 +133,11 @@ private:
     typename PlaceOf<Route>::Pins pins_;
     Value* lent_;                // null once the loan has ended
     Option<Value> base_;         // the element as it was when its list moved
-    std::exception_ptr failure_; // of copying the element into `base_`
+    std::exception_ptr failure_; // an exception from copying the element into `base_`
 };
 
-/// Janus's `let name = &mut place`: the place is looked up at each use. An element that its list
-/// has lost stays available as it was last seen.
+/// Implements Janus's `let name = &mut place` by looking the place up at each use. An element that
+/// has been removed from its list stays available with its last value.
 template <class Route> class Reference {
 public:
     using Value = typename Route::Value;
@@ -145,7 +145,7 @@ public:
     /// Panics with P001 or P005 if the place does not exist.
     explicit Reference(PlaceOf<Route> place) : place_(std::move(place)), last_(&look_up()) {}
 
-    /// Panics with P001 if the way leads through a map or deque that has lost the element.
+    /// Returns the value. Panics with P001 if a map or deque on the path no longer has the element.
     Value& operator*()
     {
         Value const* const found = place_.find();

@@ -1,6 +1,6 @@
 #pragma once
-// `abs`, `min`, `max` and `hash` of any value that has them; elements of fixed arrays, and arrays
-// filled with one value. Any thread may use them.
+// Generic functions on numbers and other values, and helpers for fixed-size arrays. Any thread may
+// call them.
 
 #include <array>
 #include <cstddef>
@@ -13,13 +13,13 @@
 
 namespace janus {
 
-// The smallest signed integer has no absolute value (P002).
+/// Returns the absolute value. Panics with P002 for the smallest value of a signed integer type.
 template <Number T> constexpr T abs(T x, detail::Place where = detail::Place::current())
 {
     if constexpr (std::floating_point<T>) {
         return x < 0 ? -x : x == 0 ? T{} : x;
     } else {
-        // Apart from the sign, which a branch would guess badly.
+        // Test for overflow separately from the sign, because a branch on the sign predicts badly.
         if (detail::is_signed<T> && x == min_of<T>) [[unlikely]] {
             detail::panic_overflow("-", where);
         }
@@ -27,28 +27,30 @@ template <Number T> constexpr T abs(T x, detail::Place where = detail::Place::cu
     }
 }
 
-// Of equal values the first.
+/// Returns the smaller value, or `a` if they are equal.
 template <class T> constexpr T min(T a, std::type_identity_t<T> b)
 {
     return b < a ? b : a;
 }
+/// Returns the larger value, or `a` if they are equal.
 template <class T> constexpr T max(T a, std::type_identity_t<T> b)
 {
     return a < b ? b : a;
 }
 
-// Below, at or above 0 as `a` comes before, with or after `b`.
+/// Returns -1 if `a < b`, 1 if `b < a`, and otherwise 0.
 template <class T> constexpr std::int64_t compare(T const& a, std::type_identity_t<T> const& b)
 {
     return a < b ? -1 : b < a ? 1 : 0;
 }
 
+/// Returns `hash_of(value)` as a signed integer.
 template <class T> std::int64_t hash(T const& value)
 {
     return static_cast<std::int64_t>(hash_of(value));
 }
 
-// `array[position]` of a fixed array; panics with P001 when out of bounds.
+/// Returns an element of a fixed-size array. Panics with P001 if the position is out of bounds.
 template <class T, std::size_t length>
 constexpr T& element(std::array<T, length>& array, Index position)
 {
@@ -60,7 +62,7 @@ constexpr T const& element(std::array<T, length> const& array, Index position)
     return array[position.within(length)];
 }
 
-// Janus's `[v; n]` of a fixed length.
+/// Returns a fixed-size array filled with `value`, Janus's `[v; n]`.
 template <class Array> constexpr Array filled(typename Array::value_type const& value)
 {
     Array made{};

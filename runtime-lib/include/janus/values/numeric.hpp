@@ -14,34 +14,40 @@
 /// Each function returns nothing where the operator would panic.
 namespace janus::checked {
 
+/// Returns `a + b`, or null on overflow.
 template <Integer T> constexpr Option<T> add(T a, std::type_identity_t<T> b)
 {
     T result{};
     return __builtin_add_overflow(a, b, &result) ? Option<T>() : Option<T>(result);
 }
 
+/// Returns `a - b`, or null on overflow.
 template <Integer T> constexpr Option<T> subtract(T a, std::type_identity_t<T> b)
 {
     T result{};
     return __builtin_sub_overflow(a, b, &result) ? Option<T>() : Option<T>(result);
 }
 
+/// Returns `a * b`, or null on overflow.
 template <Integer T> constexpr Option<T> multiply(T a, std::type_identity_t<T> b)
 {
     T result{};
     return __builtin_mul_overflow(a, b, &result) ? Option<T>() : Option<T>(result);
 }
 
+/// Returns `-a`, or null on overflow.
 template <Integer T> constexpr Option<T> negate(T a)
 {
     return checked::subtract(T{}, a);
 }
 
+/// Returns the absolute value, or null on overflow.
 template <Integer T> constexpr Option<T> abs(T a)
 {
     return a < 0 ? checked::negate(a) : Option<T>(a);
 }
 
+/// Returns `a / b`, or null on overflow and if `b` is 0.
 template <Integer T> constexpr Option<T> divide(T a, std::type_identity_t<T> b)
 {
     if (detail::is_signed<T> && b == static_cast<T>(-1)) {
@@ -50,11 +56,13 @@ template <Integer T> constexpr Option<T> divide(T a, std::type_identity_t<T> b)
     return b == 0 ? Option<T>() : Option<T>(janus::divide(a, b));
 }
 
+/// Returns `a % b`, or null if `b` is 0.
 template <Integer T> constexpr Option<T> remainder(T a, std::type_identity_t<T> b)
 {
     return b == 0 ? Option<T>() : Option<T>(janus::remainder(a, b));
 }
 
+/// Returns the power, or null on overflow and if the exponent is negative.
 template <Integer T> constexpr Option<T> power(T base, std::int64_t exponent)
 {
     if (exponent < 0) {
@@ -75,22 +83,25 @@ template <Integer T> constexpr Option<T> power(T base, std::int64_t exponent)
 /// Each function returns the value of the type that is nearest to the exact result.
 namespace janus::saturating {
 
+/// Returns `a + b`, clamped to the range of `T`.
 template <Integer T> constexpr T add(T a, std::type_identity_t<T> b)
 {
     return checked::add(a, b).unwrap_or(b < 0 ? min_of<T> : max_of<T>);
 }
 
+/// Returns `a - b`, clamped to the range of `T`.
 template <Integer T> constexpr T subtract(T a, std::type_identity_t<T> b)
 {
     return checked::subtract(a, b).unwrap_or(b < 0 ? max_of<T> : min_of<T>);
 }
 
+/// Returns `a * b`, clamped to the range of `T`.
 template <Integer T> constexpr T multiply(T a, std::type_identity_t<T> b)
 {
     return checked::multiply(a, b).unwrap_or((a < 0) != (b < 0) ? min_of<T> : max_of<T>);
 }
 
-/// Panics with P003 if `b` is 0.
+/// Returns `a / b`, clamped to the range of `T`. Panics with P003 if `b` is 0.
 template <Integer T>
 constexpr T divide(T a, std::type_identity_t<T> b, detail::Place where = detail::Place::current())
 {
@@ -100,7 +111,7 @@ constexpr T divide(T a, std::type_identity_t<T> b, detail::Place where = detail:
     return checked::divide(a, b).unwrap_or(max_of<T>);
 }
 
-/// Panics with P002 if the exponent is negative.
+/// Returns the power, clamped to the range of `T`. Panics with P002 for a negative exponent.
 template <Integer T>
 constexpr T power(T base, std::int64_t exponent, detail::Place where = detail::Place::current())
 {
@@ -139,11 +150,13 @@ template <class T, int sign = 1> constexpr T infinity()
     return static_cast<T>(sign * __builtin_inf());
 }
 
+/// Returns whether `x` is NaN.
 constexpr bool is_nan(double x)
 {
     return __builtin_isnan(x);
 }
 
+/// Returns whether `x` is positive or negative infinity.
 constexpr bool is_infinite(double x)
 {
     return __builtin_isinf(x);

@@ -16,7 +16,7 @@ namespace janus::detail {
 template <class T>
 concept PartlyOrdered = std::same_as<std::compare_three_way_result_t<T>, std::partial_ordering>;
 
-// Is `a < b`, except that NaN comes after every number, so that floats have a total order.
+// Returns `a < b`, except that NaN comes after every number, so that floats have a total order.
 template <class T> bool comes_before(T const& a, T const& b)
 {
     if constexpr (std::is_floating_point_v<T>) {
@@ -70,7 +70,7 @@ bool comes_before(Unique<T, Tag> const& a, Unique<T, Tag> const& b)
     return comes_before(a.value(), b.value());
 }
 
-// Reads what a comparison of the program returned: `a < b`, or a number like `compare(a, b)`.
+// Interprets the result of a program's comparison: `a < b`, or a number like `compare(a, b)`.
 struct MeansLess {
     bool operator()(bool is_less) const { return is_less; }
     bool operator()(std::int64_t difference) const { return difference < 0; }

@@ -1,8 +1,7 @@
 #pragma once
-// detail::OrderedTable: what SortedMap and PriorityQueue are made of. Entries lie in a balanced
-// tree in the order of their keys, and entries with equal keys in the order in which they were
-// added. For the journal each entry also has a number, which does not depend on its place in the
-// tree. Not shared between threads; the owners see to that.
+// OrderedTable is the storage of SortedMap and PriorityQueue. It keeps entries in a balanced tree,
+// ordered by key and then by insertion. Each entry also has a number for the journal, which does
+// not depend on its position. The table is not thread-safe; its owners copy on write.
 
 #include <cstddef>
 #include <cstdint>
@@ -81,7 +80,7 @@ public:
     std::size_t size() const { return nodes_.size(); }
     Iterator begin() const { return {nodes_.begin()}; }
     Iterator end() const { return {nodes_.end()}; }
-    // The first entry that does not come before `key`, and the first that comes after it.
+    // These two have the meaning that they have in `std::multiset`.
     template <class Key> Iterator lower_bound(Key const& key) const
     {
         return {nodes_.lower_bound(key)};
@@ -91,7 +90,7 @@ public:
         return {nodes_.upper_bound(key)};
     }
 
-    // Adds an entry behind those with an equal key.
+    // Adds an entry after all entries with an equal key.
     void add(Entry entry)
     {
         auto const at = nodes_.upper_bound(KeyOf{}(entry));
@@ -106,7 +105,7 @@ public:
         return taken;
     }
 
-    // The next four methods are those of HashTable, for a table with unique keys.
+    // The next four methods match those of HashTable, and require unique keys.
 
     template <class Key> Entry const* find(Key const& key) const
     {

@@ -1,8 +1,5 @@
 #pragma once
-// Panics: bugs found while running (an index out of bounds, an overflow, a failed assertion). A
-// panic is thrown as `janus::Panic`; in an actor it ends that actor only, in `main` the program.
-// The throw captures its source place and up to 32 return addresses; those are resolved only when
-// printed. Any thread may panic.
+// Panics report bugs that are found at run time, such as an index out of bounds or an overflow.
 
 #include <array>
 #include <cstddef>
@@ -13,18 +10,25 @@
 
 namespace janus {
 
+/// The exception that a panic throws. In an actor it crashes only that actor, and in `main` it ends
+/// the program. It captures its source location and up to 32 return addresses, which are resolved
+/// to names only when they are printed.
 class Panic : public std::exception {
 public:
     Panic(std::string_view code, std::string_view text,
           std::source_location where = std::source_location::current());
 
-    // P001 … P007, or empty for `panic("text")`.
+    /// Returns a code from P001 to P007, or an empty string for `panic("text")`.
     std::string const& code() const { return code_; }
+    /// Returns the message.
     std::string const& text() const { return text_; }
+    /// Returns where the panic was raised.
     std::source_location where() const { return where_; }
     char const* what() const noexcept override { return text_.c_str(); }
 
+    /// Returns the return addresses of the backtrace, innermost first.
     void* const* addresses() const { return addresses_.data(); }
+    /// Returns the number of `addresses()`.
     std::size_t address_count() const { return address_count_; }
 
 private:
@@ -35,10 +39,12 @@ private:
     std::size_t address_count_ = 0;
 };
 
+/// Throws a `Panic`. Any thread may call it.
 [[noreturn]] void panic(std::string_view code, std::string_view text,
                         std::source_location where = std::source_location::current());
 
-// Stands where a value would, behind what does not come back: `f(panic("…"))`.
+/// Used by generated code. Converts to any type, so that an expression that never returns can
+/// appear where a value is needed, as in `f(panic("…"))`.
 struct Never {
     template <class T> [[noreturn]] operator T() const
     {
@@ -48,7 +54,7 @@ struct Never {
 
 namespace detail {
 
-// Out of line, so that the checks around them stay small.
+// These functions are out of line, so that the checks that call them stay small.
 [[noreturn, gnu::cold]] void panic_index(long long index, long long length,
                                          std::source_location where);
 [[noreturn, gnu::cold]] void panic_count(long long count, std::source_location where);

@@ -1,6 +1,5 @@
 #pragma once
-// ParseError: why a text is no number; the error of `s.to_int()` and `s.to_float()`. Has the shape
-// of a generated `error` type. A value; any thread may use it.
+// The error type of number parsing.
 
 #include <array>
 #include <cstdint>
@@ -11,13 +10,18 @@
 
 namespace janus {
 
+/// The reason why `to_int` or `to_float` could not parse a string. It has the shape of a generated
+/// `error` type. Any thread may use it.
 struct ParseError {
+    /// The string is empty or consists of white space.
     struct Empty {
         friend bool operator==(Empty, Empty) = default;
     };
+    /// The string is not a number.
     struct Invalid {
         friend bool operator==(Invalid, Invalid) = default;
     };
+    /// The number does not fit into the type.
     struct OutOfRange {
         friend bool operator==(OutOfRange, OutOfRange) = default;
     };

@@ -1,7 +1,5 @@
 #pragma once
-// Pid: the number of an actor. Numbers are given in the order of starting, and are used again only
-// after four thousand million starts. It stays the same over supervised restarts. 0 is nobody. A
-// value; any thread may use it.
+// The identifier of an actor.
 
 #include <compare>
 #include <cstdint>
@@ -11,11 +9,13 @@
 
 namespace janus {
 
+/// Identifies an actor. Numbers are assigned in the order of spawning, and are reused only after
+/// about four billion spawns. A supervised restart keeps the number. Any thread may use it.
 struct Pid {
-    std::uint32_t number = 0;
-    std::uint64_t node = 0; // that gave the number; 0 is this one
+    std::uint32_t number = 0; ///< 0 means no actor.
+    std::uint64_t node = 0;   ///< The node that assigned the number, or 0 for this node.
 
-    // `<17>`, or `<2/17>` for an actor of node 2
+    /// Returns `<17>`, or `<2/17>` for an actor of node 2.
     String to_text() const;
 
     friend bool operator==(Pid, Pid) = default;

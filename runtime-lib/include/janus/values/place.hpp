@@ -1,7 +1,5 @@
 #pragma once
-// PlaceOf: the way from a variable to a part of it, `place_of(graph).field(&Graph::edges).at(3)`.
-// Unlike a C++ reference it stays valid when the collections on the way change, because the part is
-// looked up at each use. The variable must outlive it. It belongs to the thread of its variable.
+// Paths from a variable to a part of it, such as `place_of(graph).field(&Graph::edges).at(3)`.
 
 #include <array>
 #include <cstddef>
@@ -18,7 +16,7 @@ namespace janus {
 
 namespace detail {
 
-/// Keeps the present storage of a list alive, and keeps copies of the list from sharing it.
+/// Keeps the current storage of a list alive, and prevents copies of the list from sharing it.
 class Pin {
 public:
     Pin() = default;
@@ -36,7 +34,7 @@ public:
         view_ = view.release();
         end_view_ = &ArrayView<T>::end;
     }
-    /// Has `notify(watcher)` called when the list leaves the pinned storage.
+    /// Arranges for `notify(watcher)` to be called when the list leaves the pinned storage.
     void watch(void (*notify)(void*) noexcept, void* watcher)
     {
         if (viewing_ != nullptr) {
@@ -67,8 +65,8 @@ private:
 };
 
 // The routes below have the same members. `find` returns the part, or null if it does not exist.
-// `change` returns it for writing, or panics; it pins the lists on the way unless `pins` is null.
-// `lists` counts these lists, and `is_pinnable` says that pinning them keeps the part alive.
+// `change` returns the part for writing, or panics; it pins the lists on the path unless `pins` is
+// null. `lists` counts these lists, and `is_pinnable` is true if pinning keeps the part alive.
 
 template <class T> struct VariableRoute {
     using Value = T;
@@ -129,7 +127,7 @@ template <class Outer, std::size_t n> struct TupleRoute {
     Outer outer;
 };
 
-// Into an option, a result or a box.
+// The route to the content of an option, a result or a box.
 template <class Outer> struct ContentRoute {
     using Value = typename Outer::Value::value_type;
     static constexpr std::size_t lists = Outer::lists;
@@ -171,7 +169,7 @@ template <class Outer> struct EntryRoute {
     typename Outer::Value::key_type key;
 };
 
-// Into a list, slice, array or deque.
+// The route to an element of a list, slice, array or deque.
 template <class Outer> struct ElementRoute {
     using Whole = std::remove_const_t<typename Outer::Value>;
     using Value = typename Whole::value_type;
@@ -210,12 +208,15 @@ template <class Outer> struct ElementRoute {
 
 } // namespace detail
 
+/// Used by generated code. A path from a variable to a part of it. Unlike a C++ reference it stays
+/// valid when the collections on the path change, because the part is looked up at each use. The
+/// variable must outlive it, and only the variable's thread may use it.
 template <class Route> class PlaceOf {
 public:
     using Value = typename Route::Value;
-    /// One pin for each list on the way.
+    /// One pin for each list on the path.
     using Pins = std::array<detail::Pin, Route::lists>;
-    /// Whether `change(pins)` keeps the part alive. Only the elements of lists can be kept so.
+    /// Whether `change(pins)` keeps the part alive. Only elements of lists can be pinned.
     static constexpr bool is_pinnable = Route::is_pinnable;
 
     PlaceOf(Route route, std::source_location where) : route_(std::move(route)), where_(where) {}
@@ -243,11 +244,11 @@ public:
         }
     }
 
-    /// Returns the part, or null if a collection or option on the way has lost it.
+    /// Returns the part, or null if it no longer exists.
     Value const* find() const { return route_.find(); }
     /// Returns the part for writing. Panics with P001 or P005 if it does not exist.
     Value& change() const { return route_.change(nullptr, where_); }
-    /// Does the same, and pins the lists on the way.
+    /// Returns the part like `change()`, and pins the lists on the path.
     Value& change(Pins& pins) const { return route_.change(pins.data(), where_); }
     /// Returns where in the program the place was named.
     std::source_location where() const { return where_; }

@@ -1,7 +1,6 @@
 #pragma once
-// Standard output and error: Janus's `print` family. Each call is atomic; standard output is
-// flushed at every newline and before the program ends. A failing write is ignored. Any thread may
-// use it.
+// Janus's `print` family. Each call is atomic, and any thread may make it. Standard output is
+// flushed at every newline and before the program ends. Write errors are ignored.
 
 #include <cstdint>
 #include <string>
@@ -13,7 +12,7 @@
 
 namespace janus {
 
-// Where a program's output goes. Simulations and tests give a system another one, see Seams.
+/// The destination of a program's output. Simulations and tests replace it through `Seams`.
 class Output {
 public:
     Output() = default;
@@ -21,12 +20,15 @@ public:
     Output& operator=(Output const&) = delete;
     virtual ~Output() = default;
 
+    /// Writes to standard output.
     virtual void standard(std::string_view text) = 0;
+    /// Writes to standard error.
     virtual void error(std::string_view text) = 0;
+    /// Writes any buffered output.
     virtual void flush() = 0;
 };
 
-// That of the system whose actor calls; on other threads the process's.
+/// Returns the output of the calling actor's system, or the process's output on other threads.
 Output& output();
 
 namespace detail {
@@ -46,7 +48,7 @@ template <class T> constexpr bool is_one_number<T> = Number<T>;
 
 } // namespace detail
 
-// No newline, except after one single number.
+/// Prints the arguments. Adds a newline only if the sole argument is a number.
 template <class... Arguments> void print(Arguments const&... arguments)
 {
     std::string out = detail::joined_text(arguments...);
@@ -56,22 +58,25 @@ template <class... Arguments> void print(Arguments const&... arguments)
     detail::print_standard(out);
 }
 
+/// Prints the arguments and a newline.
 template <class... Arguments> void println(Arguments const&... arguments)
 {
     detail::print_standard(detail::joined_text(arguments...) += '\n');
 }
 
+/// Prints the arguments to standard error.
 template <class... Arguments> void eprint(Arguments const&... arguments)
 {
     detail::print_error(detail::joined_text(arguments...));
 }
 
+/// Prints the arguments and a newline to standard error.
 template <class... Arguments> void eprintln(Arguments const&... arguments)
 {
     detail::print_error(detail::joined_text(arguments...) += '\n');
 }
 
-// Decimal and a newline; `true` is 1, `null` is 0.
+/// Prints a decimal integer and a newline. `true` prints as 1, and `false` and `null` as 0.
 template <class T> void print_int(T value)
 {
     if constexpr (std::is_same_v<T, None>) {
@@ -87,9 +92,9 @@ template <class T> void print_int(T value)
     }
 }
 
-// Six decimals and a newline.
+/// Prints a number with six decimals and a newline.
 void print_float(double value);
-// `true` or `false`, no newline.
+/// Prints `true` or `false` without a newline.
 void print_bool(bool value);
 
 } // namespace janus

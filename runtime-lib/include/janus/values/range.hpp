@@ -1,6 +1,5 @@
 #pragma once
-// Range<T>: Janus's `a..b` and `a..<b` as a value: iterable, sliceable bounds, `contains`. Empty if
-// the end lies before the start. A value; any thread may use it.
+// Janus's `a..b` and `a..<b`.
 
 #include <cstddef>
 #include <cstdint>
@@ -11,8 +10,10 @@
 
 namespace janus {
 
+/// A range of consecutive integers, stored with both ends included. Any thread may use it.
 template <Integer T> class Range : public Sequence<Range<T>, T> {
 public:
+    /// Iterates in ascending order.
     class Iterator {
     public:
         using value_type = T;
@@ -24,7 +25,7 @@ public:
             : value_(value), last_(last), at_end_(at_end)
         {}
         constexpr T operator*() const { return value_; }
-        // The last value may be the largest there is, so the end is a flag.
+        // The end is a flag, because the last value may be the maximum of `T`.
         constexpr Iterator& operator++()
         {
             if (value_ == last_) {
@@ -51,21 +52,28 @@ public:
         bool at_end_ = true;
     };
 
+    /// Creates an empty range.
     constexpr Range() = default;
+    /// Used by `range` and `range_until`.
     constexpr Range(T first, T last, bool is_empty) : first_(first), last_(last), empty_(is_empty)
     {}
 
     constexpr Iterator begin() const { return Iterator(first_, last_, empty_); }
     constexpr Iterator end() const { return Iterator(); }
+    /// Returns whether the range has no numbers.
     constexpr bool is_empty() const { return empty_; }
-    // Both ends belong to it, however it was written: `1..3`.
+    /// Returns the inclusive form, such as `1..3`, or `1..<1` for an empty range.
     String to_text() const
     {
         return empty_ ? concat(first_, "..<", first_) : concat(first_, "..", last_);
     }
+    /// Returns whether `value` is in the range.
     constexpr bool contains(T value) const { return !empty_ && first_ <= value && value <= last_; }
+    /// Returns the first number of a range that is not empty.
     constexpr T first() const { return first_; }
+    /// Returns the last number of a range that is not empty.
     constexpr T last() const { return last_; }
+    /// Returns the count of numbers. Panics with P002 if it does not fit.
     constexpr std::int64_t len() const
     {
         return empty_ ? 0 : convert<std::int64_t>(static_cast<i128>(last_) - first_ + 1);
@@ -82,12 +90,12 @@ private:
     bool empty_ = true;
 };
 
-// `a..b`
+/// Returns `first..last`, which includes `last`. It is empty if `last < first`.
 template <Integer T> constexpr Range<T> range(T first, std::type_identity_t<T> last)
 {
     return Range<T>(first, last, last < first);
 }
-// `a..<b`
+/// Returns `first..<end`, which excludes `end`.
 template <Integer T> constexpr Range<T> range_until(T first, std::type_identity_t<T> end)
 {
     return end <= first ? Range<T>() : Range<T>(first, static_cast<T>(end - 1), false);

@@ -1,11 +1,12 @@
 #pragma once
-// Recursive<F>: a closure that may call itself, Janus's nested `func`. F takes the object itself in
-// front of its arguments. As safe across threads as F is.
+// Janus's nested `func`.
 
 #include <utility>
 
 namespace janus {
 
+/// Used by generated code. A closure that can call itself, because `F` receives this object before
+/// its other arguments. It is as thread-safe as `F` is.
 template <class F> class Recursive {
 public:
     explicit Recursive(F function) : function_(std::move(function)) {}

@@ -1,7 +1,7 @@
 #pragma once
-// ScopeExit<R>: how a block is left whose end must wait or look at the reason first: a nursery, an
-// `errdefer`, a `defer` that waits. The block notes the way it takes, the end does its work, then
-// the way is taken. Lives in one function.
+// Some blocks must wait or inspect the outcome when they are left: a nursery, an `errdefer`, or a
+// `defer` that waits. A destructor cannot do that. So the block records how it is being left, the
+// cleanup runs, and then the recorded exit is taken.
 
 #include <exception>
 #include <optional>
@@ -22,18 +22,25 @@ concept HasIsError = requires(T const& value)
 
 } // namespace detail
 
+/// Used by generated code. Records how a block is being left. It is local to one function.
 class BlockExit {
 public:
+    /// The number of the exit that is a `return`.
     static constexpr int by_return = 1;
 
-    // In a `catch (...)`.
+    /// Records the current exception. Call it in a `catch (...)`.
     void fail() noexcept { failure_ = std::current_exception(); }
+    /// Records the number of an early exit, which must not be 0.
     void take_way(int way) noexcept { way_ = way; }
+    /// Returns the number of the recorded exit, or 0 if there is none.
     int way() const noexcept { return way_; }
+    /// Returns whether an exception is recorded.
     bool failed() const noexcept { return failure_ != nullptr; }
-    // Not by reaching the end of the block.
+    /// Returns whether the block was left before its end, by a jump or an exception.
     bool is_early() const noexcept { return way_ != 0 || failed(); }
+    /// Returns the recorded exception, or null.
     std::exception_ptr const& failure() const noexcept { return failure_; }
+    /// Replaces the exception. Null also clears the recorded exit.
     void set_failure(std::exception_ptr failure) noexcept
     {
         failure_ = std::move(failure);
@@ -41,6 +48,7 @@ public:
             way_ = 0;
         }
     }
+    /// Throws and clears the recorded exception, if there is one.
     void rethrow()
     {
         if (failure_) {
@@ -53,18 +61,20 @@ private:
     int way_ = 0;
 };
 
+/// Used by generated code. A `BlockExit` that can also hold the function's return value.
 template <class R = void> class ScopeExit : public BlockExit {
 public:
     using Value = std::conditional_t<std::is_void_v<R>, Unit, R>;
 
-    // `return value`.
+    /// Records `return value`.
     void give(Value value)
     {
         value_.emplace(std::move(value));
         take_way(by_return);
     }
+    /// Returns the value that `give` has recorded.
     Value take() { return *std::move(value_); }
-    // By an exception, or with an error as the result.
+    /// Returns whether the block was left by an exception or by returning an error.
     bool is_error() const
     {
         if constexpr (detail::HasIsError<Value>) {

@@ -1,10 +1,5 @@
 #pragma once
-// Sequence<Self, T>: the adapters that every collection and iterator has (decision 108). `Self`
-// derives from it and provides `begin()` and `end()`.
-//
-// A method that takes a function calls it for the elements in order, as they were when the method
-// was called, so the function may change the collection. If the function returns a Task, the method
-// returns a Task of its result. docs/reference/library.md describes each method.
+// The methods that all collections and iterators share (decision 108).
 
 #include <cstdint>
 #include <source_location>
@@ -22,12 +17,17 @@
 
 namespace janus {
 
+/// Provides adapters to a collection or iterator `Self`, which derives from this class and has
+/// `begin()` and `end()`. A method that takes a function calls it in order for the elements as they
+/// were when the method was called, so the function may change the collection. If the function
+/// returns a `Task`, the method returns a `Task` of its result.
 template <class Self, class T> class Sequence {
 public:
     using value_type = T;
 
     // -- Adapters that produce elements: a list for a collection, an iterator for an iterator.
 
+    /// Returns `function(element)` for each element.
     template <class F> auto map(F function) const
     {
         using U = detail::Returned<F, T const&>;
@@ -37,7 +37,7 @@ public:
                                                         return true;
                                                     });
     }
-    /// A set stays a set, and a map stays a map.
+    /// Returns the elements for which `keep` is true. A set stays a set, and a map stays a map.
     template <class F> auto filter(F keep) const
     {
         constexpr bool has_keys = requires
@@ -46,7 +46,9 @@ public:
         };
         return keep_if<std::conditional_t<has_keys, Self, List<T>>>(std::move(keep));
     }
+    /// Returns the contents of the options that `function` returns, without the empty ones.
     template <class F> auto filter_map(F function) const { return flat_map(std::move(function)); }
+    /// Concatenates the collections that `function` returns.
     template <class F> auto flat_map(F function) const
     {
         using Inner = detail::Returned<F, T const&>;
@@ -61,10 +63,12 @@ public:
                                                   return true;
                                               });
     }
+    /// Concatenates elements that are collections or options.
     auto flatten() const
     {
         return flat_map([](T const& inner) { return inner; });
     }
+    /// Returns at most the first `count` elements.
     auto take(std::int64_t count) const
     {
         return (count > 0 ? self() : Self())
@@ -74,6 +78,7 @@ public:
                                          return wants_more;
                                      });
     }
+    /// Returns the elements before the first one for which `holds` is false.
     template <class F> auto take_while(F holds) const
     {
         return self().template adapt<List<T>>(std::move(holds),
@@ -84,11 +89,13 @@ public:
                                                   return held;
                                               });
     }
+    /// Returns the elements after the first `count`.
     auto skip(std::int64_t count) const
     {
         return keep_if<List<T>>(
             [count, seen = std::int64_t{0}](T const&) mutable { return seen++ >= count; });
     }
+    /// Returns the elements from the first one for which `holds` is false.
     template <class F> auto skip_while(F holds) const
     {
         return keep_if<List<T>>([holds, is_past = false](T const& element) mutable {
@@ -97,18 +104,20 @@ public:
                            : detail::call_then(holds, note, element);
         });
     }
-    /// Panics with P001 if `step` is less than 1.
+    /// Returns the elements at 0, `step`, `2 * step` and so on. Panics with P001 if `step < 1`.
     auto step_by(Index step) const
     {
         return keep_if<List<T>>([every = step.at_least_one("step_by"), seen = std::int64_t{0}](
                                     T const&) mutable { return seen++ % every == 0; });
     }
+    /// Returns pairs of a position and its element.
     auto enumerate() const
     {
         return map([index = std::int64_t{0}](T const& element) mutable {
             return std::tuple<std::int64_t, T>(index++, element);
         });
     }
+    /// Returns pairs of elements at equal positions, until either side ends.
     template <class Items> auto zip(Items const& other) const
     {
         using U = typename Items::value_type;
@@ -121,22 +130,26 @@ public:
                 return partner.is_some();
             });
     }
+    /// Returns these elements followed by the elements of `other`.
     template <class Items> List<T> chain(Items const& other) const
     {
         List<T> both = self().to_list();
         detail::add_all(both, other);
         return both;
     }
+    /// Returns the elements in reverse order.
     List<T> rev() const { return reversed(); }
 
     // -- Searching and folding.
 
+    /// Calls `function` for each element.
     template <class F> auto each(F function) const
     {
         return detail::then(
             scan(Unit{}, std::move(function), [](Unit, T const&, auto const&) { return true; }),
             [](Unit) {});
     }
+    /// Computes `total = function(total, element)` for each element, beginning with `start`.
     template <class A, class F> auto fold(A start, F function) const
     {
         return detail::walk(
@@ -149,6 +162,7 @@ public:
                 return true;
             });
     }
+    /// Returns whether `holds` is true for some element, and stops at the first such element.
     template <class F> auto any(F holds) const
     {
         return scan(false, std::move(holds), [](bool& found, T const&, bool held) {
@@ -156,11 +170,13 @@ public:
             return !found;
         });
     }
+    /// Returns whether `holds` is true for all elements, and stops at the first mismatch.
     template <class F> auto all(F holds) const
     {
         return scan(true, std::move(holds),
                     [](bool& so_far, T const&, bool held) { return so_far = held; });
     }
+    /// Returns the first element for which `wanted` is true, or null.
     template <class F> auto find(F wanted) const
     {
         return scan(Option<T>(), std::move(wanted), [](auto& found, T const& element, bool held) {
@@ -170,6 +186,7 @@ public:
             return !held;
         });
     }
+    /// Returns the first result of `function` that is not null, or null.
     template <class F> auto find_map(F function) const
     {
         using Found = detail::Returned<F, T const&>;
@@ -178,6 +195,7 @@ public:
             return found.is_none();
         });
     }
+    /// Returns the position of the first element for which `wanted` is true, or null.
     template <class F> auto position(F wanted) const
     {
         return scan(Option<std::int64_t>(), std::move(wanted),
@@ -189,6 +207,7 @@ public:
                         return !held;
                     });
     }
+    /// Returns the last element, or null if there is none.
     Option<T> last() const
     {
         Option<T> latest;
@@ -198,10 +217,12 @@ public:
         });
         return latest;
     }
+    /// Returns whether some element equals `wanted`.
     bool contains(T const& wanted) const
     {
         return !self().feed([&wanted](T const& element) { return !(element == wanted); });
     }
+    /// Returns the number of elements.
     std::int64_t count() const
     {
         if constexpr (detail::HasLength<Self>) {
@@ -210,6 +231,7 @@ public:
             return count([](T const&) { return true; });
         }
     }
+    /// Returns the number of elements for which `holds` is true.
     template <class F> auto count(F holds) const
     {
         return scan(std::int64_t{0}, std::move(holds), [](std::int64_t& seen, T const&, bool held) {
@@ -217,7 +239,7 @@ public:
             return true;
         });
     }
-    /// Panics with P002 if an integer overflows.
+    /// Returns the sum of the elements. Panics with P002 if an integer overflows.
     T sum(std::source_location where = std::source_location::current()) const
     {
         T total{};
@@ -228,18 +250,24 @@ public:
         return total;
     }
 
-    // -- Extremes. Of equal elements `max_by` and `max_by_key` return the last, as in Rust, and the
-    // others return the first.
+    // -- Extremes. Each method returns null if there are no elements.
 
+    /// Returns the first of the smallest elements.
     Option<T> min() const { return extreme<false>(); }
+    /// Returns the first of the largest elements.
     Option<T> max() const { return extreme<true>(); }
+    /// Returns the first of the smallest elements according to `order`; see `List::sort_by`.
     template <class F> auto min_by(F order) const { return extreme_by<false>(std::move(order)); }
+    /// Returns the last of the largest elements according to `order`, as Rust does.
     template <class F> auto max_by(F order) const { return extreme_by<true>(std::move(order)); }
+    /// Returns the first element with the smallest key.
     template <class F> auto min_by_key(F key) const { return extreme_by_key<false>(key); }
+    /// Returns the last element with the largest key, as Rust does.
     template <class F> auto max_by_key(F key) const { return extreme_by_key<true>(key); }
 
     // -- Collecting.
 
+    /// Returns the elements as a list.
     List<T> to_list() const { return collect<List<T>>(); }
     /// Returns the values of elements that are results, or the first error, at which it stops.
     auto try_collect() const
@@ -256,12 +284,14 @@ public:
         });
         return all;
     }
+    /// Returns the elements as a set.
     auto to_set() const { return collect<Set<T>>(); }
-    /// If several pairs have the same key, the last one wins.
+    /// Returns a map of elements that are pairs. A repeated key has its last value.
     auto to_map() const
     {
         return collect<HashMap<std::tuple_element_t<0, T>, std::tuple_element_t<1, T>>>();
     }
+    /// Returns two lists: the elements for which `holds` is true, and the others.
     template <class F> auto partition(F holds) const
     {
         return scan(std::tuple<List<T>, List<T>>(), std::move(holds),
@@ -270,6 +300,7 @@ public:
                         return true;
                     });
     }
+    /// Returns a map from each result of `key_of` to the list of elements with that key.
     template <class F> auto group_by(F key_of) const
     {
         using K = detail::Returned<F, T const&>;
@@ -279,23 +310,26 @@ public:
                         return true;
                     });
     }
+    /// Returns a list of the elements in reverse order.
     List<T> reversed() const
     {
         List<T> elements = self().to_list();
         elements.reverse();
         return elements;
     }
+    /// Returns a list of the elements, sorted as by `List::sort`.
     List<T> sorted() const
     {
         List<T> elements = self().to_list();
         elements.sort();
         return elements;
     }
+    /// Returns a list of the elements, sorted as by `List::sort_by`.
     template <class F> auto sorted_by(F order) const
     {
         return List<T>::in_order(self().to_list(), std::move(order));
     }
-    /// Calls `key_of` once for each element.
+    /// Returns a list that is sorted stably by `key_of`, which is called once for each element.
     template <class F> auto sorted_by_key(F key_of) const
     {
         using K = detail::Returned<F, T const&>;
@@ -311,12 +345,14 @@ public:
             return all.map([](Keyed const& one) { return std::get<1>(one); });
         });
     }
-    String join(String const& separator) const; // text.hpp
+    /// Concatenates the texts of the elements with `separator` between them.
+    String join(String const& separator) const; // defined in text.hpp
+    /// Returns a lazy iterator over the elements.
     Iter<T> iter() const { return Iter<T>::over(self()); }
 
-    // -- What the methods above are made of. A class that is not a collection replaces these.
+    // -- The primitives of the methods above. Iterators and fused chains replace them.
 
-    /// Calls `sink` for each element until it returns false. Returns whether it never did.
+    /// Calls `sink` for each element until it returns false. Returns true if it never did.
     template <class Sink> bool feed(Sink const& sink) const
     {
         for (T const& element : self()) {

@@ -1,7 +1,7 @@
 #pragma once
-// detail::Shared<T>: a T on the heap that copies share behind an atomic count until one of them
-// changes it (`own`). An empty Shared stands for a T without content. One thread may change a
-// value; copies may live in others. Chains of any length are destroyed without deep recursion.
+// Shared is a copy-on-write pointer with an atomic reference count. An empty Shared represents a
+// default-constructed T. One thread may change a value while other threads use its copies. Chains
+// of any length are destroyed without deep recursion.
 
 #include <atomic>
 #include <cstddef>
@@ -33,10 +33,10 @@ public:
         }
     }
 
-    // Null while empty.
+    // Returns null while the pointer is empty.
     T const* get() const noexcept { return held_ ? &held_->content : nullptr; }
 
-    // The content, made if there is none and copied if somebody else sees it.
+    // Returns the content for writing. Creates it if it is absent, and copies it if it is shared.
     T& own()
     {
         if (!held_) {
@@ -52,10 +52,11 @@ public:
 private:
     struct Held {
         T content{};
-        std::atomic<std::size_t> count{1}; // then the next one that waits to be destroyed
+        std::atomic<std::size_t> count{1}; // during destruction, the link of the deferred list
     };
 
-    // A value inside of `depth` others waits until the outermost is gone.
+    // Values nested more than `max_depth` deep are deferred to the outermost call, which bounds the
+    // stack.
     static void destroy(Held* held) noexcept
     {
         constexpr int max_depth = 100;

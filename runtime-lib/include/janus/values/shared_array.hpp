@@ -1,10 +1,11 @@
 #pragma once
-// detail::SharedArray<T>: the storage of List. Copies share the elements behind an atomic count;
-// `own` makes them this array's alone before a change. Views (detail::ArrayView, what a slice
-// holds) keep the storage of one array alive, and see what the array writes into it. If the array
-// moves to other storage, the views keep the old elements and learn why it moved. Reading is a
-// plain pointer access. An exception thrown by a copied element leaves the array as it was.
-// One thread may change a value; copies may live in others.
+// SharedArray is the copy-on-write storage of List. Copies share the elements with an atomic
+// reference count, and `own` unshares them before a change. A read is a plain pointer access. If
+// copying an element throws, the array is unchanged. One thread may change an array while other
+// threads use its copies.
+//
+// An ArrayView, which a slice holds, keeps the storage of one array alive and sees the array's
+// writes. If the array moves to other storage, the views keep the old elements and learn why.
 
 #include <atomic>
 #include <cstddef>
@@ -18,12 +19,12 @@
 
 namespace janus::detail {
 
-// Not std::size_t, which may be the same memory as any `i64`: after each write of one, compilers
-// would read the lengths again.
+// This is not std::size_t, which may alias an `i64`. Compilers would then reload the lengths after
+// each write to an element.
 using Length = unsigned long long;
 
-// A length or a position as a number. Told that it is not negative, compilers drop tests for
-// overflow in `xs.len - i`.
+// Converts a length or a position to a signed number. The hint about its range lets compilers drop
+// the overflow check in `xs.len - i`.
 [[gnu::always_inline]] inline std::int64_t signed_of(Length length) noexcept
 {
     if (length > PTRDIFF_MAX / 2) {
@@ -44,7 +45,7 @@ struct Viewing {
     enum class Fate : std::uint8_t {
         attached,   // The array uses this storage.
         grown,      // The array outgrew it; the same elements are at the start of `successor`.
-        rearranged, // The array moved on to insert, remove or reorder elements.
+        rearranged, // The array left it to insert, remove or reorder elements.
         released,   // The array was cleared, assigned to or destroyed.
     };
 
@@ -58,8 +59,8 @@ struct Viewing {
 };
 
 struct ArrayHeader {
-    // Set in `count` while there is a journal. The array then looks shared, so each change takes
-    // the slow way, and other arrays pay nothing for journals.
+    // This bit is set in `count` while a journal is open. The array then looks shared, so that each
+    // change takes the slow path, and arrays without a journal pay nothing.
     static constexpr std::size_t journaled = ~(~std::size_t{0} >> 1);
 
     std::atomic<std::size_t> count{1}; // arrays and views
@@ -67,15 +68,15 @@ struct ArrayHeader {
     Viewing* viewing = nullptr; // owned; allocated for the first view
     Journal journal;
 
-    // True for the last one.
+    // Drops one reference, and returns whether it was the last.
     bool release() noexcept
     {
         return count.load(std::memory_order_acquire) == 1 ||
                (count.fetch_sub(1, std::memory_order_acq_rel) & ~journaled) == 1;
     }
-    // A copy if the array is shared.
+    // Returns the journal: moved out if the array is unshared, and otherwise copied.
     Journal take_journal();
-    // To an array that is not.
+    // Attaches a journal. The array must be unshared.
     void set_journal(Journal given) noexcept;
 };
 
@@ -128,7 +129,7 @@ public:
 
     bool is_own() const noexcept { return !must_move(0); }
 
-    // Nobody else sees the elements afterwards, and `min_capacity` of them fit. All may be changed.
+    // Unshares the array and ensures the capacity. Any element may be changed afterwards.
     void own(std::size_t min_capacity)
     {
         if (must_move(min_capacity)) [[unlikely]] {
@@ -136,23 +137,23 @@ public:
         }
     }
     void own() { own(size_); }
-    // The same for who changes, adds or removes only the element at this position.
+    // Does the same as `own`, for a caller that changes, adds or removes only the element at `at`.
     void own_for(std::size_t at, std::size_t min_capacity)
     {
         if (must_move(min_capacity)) [[unlikely]] {
             own_and_note(at, min_capacity);
         }
     }
-    // Enough to write into an element that there is: views may go on seeing it.
+    // Prepares a write to an existing element. Views stay attached and see the write.
     void own_element(std::size_t at)
     {
         if (header()->count.load(std::memory_order_acquire) != 1 && !only_viewed()) [[unlikely]] {
             own_and_note(at, size_);
         }
     }
-    // After `own_for(0, …)`: the first element has gone, and the others have moved up.
+    // Records that the first element was removed. Call it after `own_for(0, …)`.
     void shift() noexcept { header()->journal.shift(1); }
-    // No other array has these elements.
+    // Returns whether no other array shares the elements. Views do not count.
     bool only_viewed() const noexcept
     {
         return data_ && header()->count.load(std::memory_order_acquire) -
@@ -160,7 +161,8 @@ public:
                             1;
     }
 
-    // `arguments` may refer to an element: it is built before the elements move.
+    // The new element is built before any reallocation, because `arguments` may refer to an
+    // element.
     template <class... Arguments> T& append(Arguments&&... arguments)
     {
         if (data_ && size_ < capacity_ && header()->count.load(std::memory_order_acquire) == 1)
@@ -175,14 +177,14 @@ public:
         ++size_;
         return *made;
     }
-    // For an array without elements.
+    // The array must be empty.
     void fill(std::size_t count, T const& value)
     {
         own(count);
         std::uninitialized_fill_n(data_, count, value);
         size_ = count;
     }
-    // Removes the last `count` elements; the array is owned.
+    // Removes the last `count` elements. The array must be unshared.
     void drop(std::size_t count) noexcept
     {
         size_ -= count;
@@ -217,7 +219,7 @@ private:
                       : min_capacity > capacity_ ||
                             header()->count.load(std::memory_order_acquire) != 1;
     }
-    // Gives the journal that the elements had.
+    // Unshares or grows the storage, and returns the journal that it had.
     Journal make_own(std::size_t min_capacity, bool appends = false)
     {
         Journal journal =
@@ -298,11 +300,11 @@ private:
     Length capacity_ = 0;
 };
 
-// Keeps the elements of an array alive and writable in place. For one thread.
+// Keeps the elements of an array alive and writable in place. Only one thread may use it.
 template <class T> class ArrayView {
 public:
     ArrayView() noexcept = default;
-    // Of an array that nobody else has.
+    // The array must not share its elements with another array.
     explicit ArrayView(SharedArray<T> const& array) : data_(array.data_)
     {
         if (data_ && !header()->viewing) {
@@ -362,7 +364,7 @@ public:
             }
         return data;
     }
-    /// Returns whether the array has moved on from the storage `current` to rearrange its elements.
+    /// Returns whether the array has left the storage `current` to rearrange its elements.
     static bool is_stale(T* current) noexcept
     {
         return current && header_of(current)->viewing->fate == Viewing::Fate::rearranged;

@@ -1,9 +1,5 @@
 #pragma once
-// Slice<T>: some neighbouring elements of a list, Janus's `[]T`. A view: what is written into it,
-// the list has too, and the other way round, also after elements were appended to the list. Any
-// other change of the list's length or order ends the connection: the slice keeps the elements it
-// had. A view of a constant list is one of a copy. Positions are checked (panic P001).
-// A slice and its list stay in one thread.
+// Janus's `[]T`.
 
 #include <array>
 #include <cstdint>
@@ -19,6 +15,7 @@ namespace detail {
 class Pin;
 }
 
+/// Copies a fixed-size array into a list.
 template <class T, std::size_t n> List<T> list_of(std::array<T, n> const& array)
 {
     List<T> made;
@@ -29,16 +26,22 @@ template <class T, std::size_t n> List<T> list_of(std::array<T, n> const& array)
     return made;
 }
 
+/// A view of consecutive elements of a list. The slice and the list see each other's writes, even
+/// after elements are appended to the list. Any other change of the list's length or order detaches
+/// the slice, which keeps the elements it had. A slice of a constant list or of an array views a
+/// copy. A position out of bounds panics with P001. A slice and its list must stay on one thread.
 template <class T> class Slice {
 public:
     using value_type = T;
 
     Slice() = default;
+    /// Views a whole list.
     explicit Slice(List<T>& list) : Slice(list, 0, list.len()) {}
     explicit Slice(List<T>&& list) : Slice(list) {}
     explicit Slice(List<T> const& list) : Slice(List<T>(list)) {}
     template <std::size_t n> explicit Slice(std::array<T, n> const& array) : Slice(list_of(array))
     {}
+    /// Views the elements from `first` up to, but not including, `end`.
     Slice(List<T>& list, std::int64_t first, std::int64_t end,
           std::source_location where = std::source_location::current())
     {
@@ -51,15 +54,19 @@ public:
         length_ = static_cast<std::size_t>(end - first);
     }
 
+    /// Returns the number of elements.
     std::int64_t len() const { return static_cast<std::int64_t>(length_); }
+    /// Returns whether there are no elements.
     bool is_empty() const { return length_ == 0; }
     T const* begin() const { return held_.current() + offset_; }
     T const* end() const { return begin() + length_; }
+    /// Returns an element for reading.
     T const& operator[](Index index) const { return begin()[index.within(length_)]; }
-    /// Returns an element for writing; a view may be written through, whoever holds it. Panics
-    /// with P007 if the list has since been rearranged, because the list would not see the write.
+    /// Returns an element for writing, even if the slice is const. Panics with P007 if the list has
+    /// since been rearranged, because the list would not see the write.
     T& change(Index index) const { return writable(index.where)[index.within(length_)]; }
 
+    /// Returns a view of the elements from `first` up to, but not including, `end`.
     Slice view(std::int64_t first, std::int64_t end,
                std::source_location where = std::source_location::current()) const
     {
@@ -69,6 +76,7 @@ public:
         part.length_ = static_cast<std::size_t>(end - first);
         return part;
     }
+    /// Returns a copy of the elements.
     List<T> list() const
     {
         List<T> made;
@@ -78,21 +86,26 @@ public:
         }
         return made;
     }
+    /// Sorts in place like `List::sort`. Panics like `change`.
     void sort(std::source_location where = std::source_location::current()) const
     {
         write(list().sorted(), where);
     }
+    /// Sorts in place like `List::sort_by`. Panics like `change`.
     template <class F>
     auto sort_by(F order, std::source_location where = std::source_location::current()) const
     {
         return write_when_ready(list().sorted_by(std::move(order)), where);
     }
+    /// Sorts in place like `List::sort_by_key`. Panics like `change`.
     template <class F>
     auto sort_by_key(F key_of, std::source_location where = std::source_location::current()) const
     {
         return write_when_ready(list().sorted_by_key(std::move(key_of)), where);
     }
+    /// Exchanges two elements. Panics like `change`.
     void swap(Index first, Index second) const { std::swap(change(first), change(second)); }
+    /// Reverses the elements in place. Panics like `change`.
     void reverse(std::source_location where = std::source_location::current()) const
     {
         write(list().reversed(), where);
@@ -127,11 +140,11 @@ private:
     }
 
     detail::ArrayView<T> held_;
-    std::size_t offset_ = 0; // of the first element in the list
+    std::size_t offset_ = 0; // position of the first element in the list
     std::size_t length_ = 0;
 };
 
-// `xs[a..<b]` where a view is wanted.
+/// Returns `xs[first..<end]` as a slice. Panics with P001 if the range is out of bounds.
 template <class T>
 Slice<T> view(List<T>& list, std::int64_t first, std::int64_t end,
               std::source_location where = std::source_location::current())
@@ -157,7 +170,8 @@ Slice<T> view(Slice<T> const& slice, std::int64_t first, std::int64_t end,
     return slice.view(first, end, where);
 }
 
-// An array borrowed as a slice for one call: what is written comes back when the call is over.
+/// Used by generated code. Lends a copy of an array to one call as a slice, and writes the elements
+/// back when the call has ended.
 template <class T, std::size_t n> class Borrowed {
 public:
     explicit Borrowed(std::array<T, n>& array) : array_(&array), slice_(array) {}

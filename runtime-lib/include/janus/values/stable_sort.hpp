@@ -1,7 +1,6 @@
 #pragma once
-// detail::stable_sort: a merge sort that stays within its range whatever the comparison answers.
-// (A comparison written in Janus may be no order at all; the standard sorts may then leave the
-// range.) Works on a range the caller owns; throws only what the comparison throws.
+// A merge sort that stays within its range whatever the comparison returns. A comparison written in
+// Janus may be inconsistent, and the standard sorts may then access memory outside the range.
 
 #include <cstddef>
 #include <utility>
@@ -18,7 +17,7 @@ template <class T, class Less> void insertion_sort(T* first, std::size_t count, 
     }
 }
 
-// A struct around the element keeps `std::vector<bool>` away.
+// Wrapping the element avoids the specialization `std::vector<bool>`.
 template <class T> struct Spare {
     T element;
 };

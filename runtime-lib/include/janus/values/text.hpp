@@ -1,8 +1,5 @@
 #pragma once
-// to_text(value): the text of any Janus value as `println` shows it: floats shortest with at least
-// one decimal, strings quoted inside containers, `Some(1)`, `null`, `Point { x: 1.0 }`, errors by
-// their bare name. Derived from the type's fields; a type may have a member `to_text()` instead.
-// Any thread may use it.
+// Converts Janus values to the text that `println` shows. Any thread may use it.
 
 #include <cstdint>
 #include <string>
@@ -21,6 +18,9 @@
 
 namespace janus {
 
+/// Returns the text of any value, such as `Some(1)`, `null` or `Point { x: 1.0 }`. Floats have the
+/// shortest exact form, strings are quoted inside containers, and errors show only their name. The
+/// text is derived from the type's fields, unless the type has a member `to_text()`.
 template <class T> String to_text(T const& value);
 
 namespace detail {
@@ -44,7 +44,7 @@ concept HasToText = requires(T const& value)
         } -> std::convertible_to<String>;
 };
 
-// Beside the type, where a type that implements Janus's `Display` has it.
+// A type that implements Janus's `Display` has a `janus_text`, found by argument-dependent lookup.
 template <class T>
 concept HasCustomText = requires(T const& value)
 {
@@ -231,7 +231,7 @@ template <class T> void write_text(std::string& out, T const& value, bool nested
     }
 }
 
-// The text that an Error keeps of a generated error: `Other { code: 5 }`, or the text it prints as.
+// Returns the text that an Error keeps: `Other { code: 5 }`, or the result of the type's `Display`.
 template <class E> String describe_error(E const& error)
 {
     if constexpr (HasCustomText<E>) {
@@ -262,7 +262,7 @@ template <class T> String to_text(T const& value)
     }
 }
 
-// An interpolated string: the texts of the parts in a row.
+/// Concatenates the texts of the parts. Generated code uses it for interpolated strings.
 template <class... Parts> String concat(Parts const&... parts)
 {
     std::string out;

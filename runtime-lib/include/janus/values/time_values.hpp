@@ -1,7 +1,6 @@
 #pragma once
-// Duration and Timestamp: Janus's time values. A Duration counts nanoseconds inside and
-// milliseconds in Janus; a Timestamp is milliseconds since 1970 (UTC). Both print as their number
-// of milliseconds. Arithmetic is checked (P002). Values; any thread may use them.
+// Janus's time values. Both print as a number of milliseconds, and any thread may use them. Their
+// arithmetic and the functions that create them panic with P002 on overflow.
 
 #include <boost/core/nvp.hpp>
 #include <compare>
@@ -12,9 +11,12 @@
 
 namespace janus {
 
+/// A signed length of time with nanosecond resolution, up to about 292 years. The accessors
+/// truncate toward zero.
 class Duration {
 public:
     constexpr Duration() = default;
+    /// Returns a duration of `count` nanoseconds.
     static constexpr Duration from_nanoseconds(std::int64_t count)
     {
         Duration made;
@@ -22,12 +24,19 @@ public:
         return made;
     }
 
+    /// Returns the length in nanoseconds.
     constexpr std::int64_t nanoseconds() const { return nanoseconds_; }
+    /// Returns the length in whole microseconds.
     constexpr std::int64_t micros() const { return nanoseconds_ / 1'000; }
+    /// Returns the length in whole milliseconds.
     constexpr std::int64_t millis() const { return nanoseconds_ / 1'000'000; }
+    /// Returns the length in whole seconds.
     constexpr std::int64_t seconds() const { return nanoseconds_ / 1'000'000'000; }
+    /// Returns the length in whole minutes.
     constexpr std::int64_t minutes() const { return seconds() / 60; }
+    /// Returns the length in whole hours.
     constexpr std::int64_t hours() const { return seconds() / 3'600; }
+    /// Returns the length in whole days of 24 hours.
     constexpr std::int64_t days() const { return seconds() / 86'400; }
 
     /// Returns the sum, or panics with P002 at `where`.
@@ -61,27 +70,33 @@ private:
     std::int64_t nanoseconds_ = 0;
 };
 
+/// Returns a duration of `count` nanoseconds.
 constexpr Duration nanoseconds(std::int64_t count)
 {
     return Duration::from_nanoseconds(count);
 }
+/// Returns a duration of `count` microseconds.
 constexpr Duration microseconds(std::int64_t count, detail::Place where = detail::Place::current())
 {
     return Duration::from_nanoseconds(multiply(count, 1'000, where));
 }
+/// Returns a duration of `count` milliseconds.
 constexpr Duration milliseconds(std::int64_t count, detail::Place where = detail::Place::current())
 {
     return Duration::from_nanoseconds(multiply(count, 1'000'000, where));
 }
+/// Returns a duration of `count` seconds.
 constexpr Duration seconds(std::int64_t count, detail::Place where = detail::Place::current())
 {
     return Duration::from_nanoseconds(multiply(count, 1'000'000'000, where));
 }
 
+/// Returns a duration of `count` minutes.
 constexpr Duration minutes(std::int64_t count, detail::Place where = detail::Place::current())
 {
     return seconds(multiply(count, 60, where), where);
 }
+/// Returns a duration of `count` hours.
 constexpr Duration hours(std::int64_t count, detail::Place where = detail::Place::current())
 {
     return seconds(multiply(count, 3'600, where), where);
@@ -148,9 +163,11 @@ constexpr Duration abs(Duration time, detail::Place where = detail::Place::curre
     return time.nanoseconds() < 0 ? negate(time, where) : time;
 }
 
+/// A point in time, counted in milliseconds since the start of 1970 in UTC.
 class Timestamp {
 public:
     constexpr Timestamp() = default;
+    /// Returns the time `count` milliseconds after the start of 1970.
     static constexpr Timestamp from_milliseconds(std::int64_t count)
     {
         Timestamp made;
@@ -169,6 +186,7 @@ public:
     static Option<Timestamp> from_date(std::int64_t year, std::int64_t month, std::int64_t day,
                                        std::int64_t hour, std::int64_t minute, std::int64_t second);
 
+    /// Returns the milliseconds since the start of 1970.
     constexpr std::int64_t millis() const { return milliseconds_; }
     /// Returns the whole seconds since 1970, rounded down also before 1970.
     constexpr std::int64_t seconds() const
@@ -176,16 +194,23 @@ public:
         return milliseconds_ / 1'000 - (milliseconds_ % 1'000 < 0 ? 1 : 0);
     }
 
-    // The parts of the date in UTC, by the proleptic Gregorian calendar, which has a year 0. Months
-    // and days count from 1, and weekdays from 1 for Monday to 7 for Sunday (ISO 8601).
+    /// Returns the year in UTC, by the proleptic Gregorian calendar, which has a year 0.
     std::int64_t year() const;
+    /// Returns the month in UTC, from 1 to 12.
     std::int64_t month() const;
+    /// Returns the day of the month in UTC, from 1 to 31.
     std::int64_t day() const;
+    /// Returns the weekday in UTC, from 1 for Monday to 7 for Sunday (ISO 8601).
     std::int64_t weekday() const;
+    /// Returns the day of the year in UTC, from 1 to 366.
     std::int64_t day_of_year() const;
+    /// Returns the hour in UTC, from 0 to 23.
     std::int64_t hour() const;
+    /// Returns the minute, from 0 to 59.
     std::int64_t minute() const;
+    /// Returns the second, from 0 to 59.
     std::int64_t second() const;
+    /// Returns the millisecond, from 0 to 999.
     constexpr std::int64_t millisecond() const { return (milliseconds_ % 1'000 + 1'000) % 1'000; }
 
     constexpr Timestamp& operator+=(Duration time) { return *this = *this + time; }

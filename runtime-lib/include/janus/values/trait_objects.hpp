@@ -1,7 +1,7 @@
 #pragma once
-// Trait objects whose methods change them. A `Dyn` is a handle, so a parameter can stand for the
-// caller's object (`LentObject`), and a value that is stored needs copies of the objects in it
-// (`separated`). Such objects stay in one actor.
+// Support for trait objects with mutating methods. A `Dyn` is a handle, so a parameter can refer to
+// the caller's object (`LentObject`), whereas a stored value needs its own copies of the objects in
+// it (`separated`). Such objects stay in one actor.
 
 #include <cstdint>
 #include <memory>
@@ -96,8 +96,8 @@ template <class Trait, class T> Dyn<Trait> changeable_dyn(T value)
     return detail::separable_dyn<Trait>(std::make_shared<T>(std::move(value)));
 }
 
-/// A trait object that stands for the caller's object during one call. A handle that outlives the
-/// call, in a closure for example, is left with a copy.
+/// A trait object that refers to the caller's object during one call. A handle that outlives the
+/// call, in a closure for example, gets a copy.
 template <class Trait, class T> class LentObject {
 public:
     /// With `waits`, the call works on a copy that is written back at the end. A method that waits

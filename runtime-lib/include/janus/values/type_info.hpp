@@ -1,7 +1,6 @@
 #pragma once
-// The runtime's description of a generated type beside its fields: its name, the names of its
-// cases, and which field of a message case is the reply. Generated code specialises `type_info` and
-// `reply_field`; hand-written types may do the same. Compile-time only; any thread may use it.
+// Compile-time descriptions of types: their names, the names of their cases, and the reply fields
+// of messages. Generated code specializes these templates, and hand-written types may do the same.
 
 #include <concepts>
 #include <cstdint>
@@ -13,19 +12,20 @@
 
 namespace janus {
 
-// One case of an enum without payload: its value and its name in Janus.
+/// The value and the Janus name of one case of an enum.
 template <class E> struct EnumCase {
     E value;
     std::string_view name;
 };
 
-// Specialised for each struct, message, union, error and enum: `name`, and `cases` for all but
-// structs; `is_error = true` for errors; `wire` for messages, see WireMessage.
+/// Describes a struct, message, union, error or enum. A specialization has `name`, and `cases`
+/// unless the type is a struct. Errors add `is_error = true`, and messages add `wire`; see
+/// `WireMessage`.
 template <class T> struct type_info;
 
-// Specialised for each message case with one `Reply` field: `pointer` to that member.
+/// Describes a message case that has one `Reply` field. `pointer` is the pointer to that member.
 template <class Case> struct reply_field;
-// A case of a generic message says it itself.
+/// Handles a case of a generic message, which declares `reply_pointer` itself.
 template <class Case>
     requires requires
     {
@@ -45,7 +45,7 @@ struct RenamedInJson {
     std::string_view json_name;
 };
 
-// A type with cases: `enum class Case` beside a `Variant<…> value`; a std::variant will do.
+/// A sum type: it has an `enum class Case`, and a `Variant` or `std::variant` named `value`.
 template <class T>
 concept Sum = requires(T& sum)
 {
@@ -55,18 +55,21 @@ concept Sum = requires(T& sum)
         } -> std::convertible_to<std::size_t>;
 };
 
+/// A type for which `type_info` is specialized.
 template <class T>
 concept HasTypeInfo = requires
 {
     std::string_view{type_info<T>::name};
 };
 
+/// A type whose `type_info` marks it as an error.
 template <class T>
 concept ErrorType = HasTypeInfo<T> && requires
 {
     requires type_info<T>::is_error;
 };
 
+/// A message case for which `reply_field` is specialized.
 template <class Case>
 concept HasReplyField = requires
 {
@@ -75,7 +78,7 @@ concept HasReplyField = requires
 
 namespace detail {
 
-// Of a Variant, or of the std::variant in a hand-written type.
+// Lists the cases of a Variant, or of the std::variant in a hand-written type.
 template <class V> struct CasesOf;
 template <template <class...> class V, class... Cases> struct CasesOf<V<Cases...>> {
     static constexpr std::size_t count = sizeof...(Cases);
@@ -85,17 +88,17 @@ template <template <class...> class V, class... Cases> struct CasesOf<V<Cases...
 
 } // namespace detail
 
-// `Case` is one of the cases of the sum type `T`.
+/// Holds if `Case` is one of the cases of the sum type `T`.
 template <class Case, class T>
 concept CaseOf = Sum<T> && detail::CasesOf<decltype(T::value)>::template has<Case>;
 
-// Which case a message, union or error holds. A moved-from value keeps its case.
+/// Returns which case a message, union or error holds. A moved-from value keeps its case.
 template <Sum T> constexpr typename T::Case which(T const& sum)
 {
     return static_cast<typename T::Case>(sum.value.index());
 }
 
-// The payload of a case that `which` has established; anything else is undefined.
+/// Returns the payload of a case. The behaviour is undefined if `sum` holds another case.
 template <class Case, class T> Case& as(T& sum)
 {
     if constexpr (requires { sum.value.data(); }) {
@@ -110,7 +113,7 @@ template <class Case, class T> Case const& as(T const& sum)
     return janus::as<Case>(const_cast<T&>(sum));
 }
 
-// The name of the case a sum type holds.
+/// Returns the name of the case that `sum` holds.
 template <Sum T>
     requires HasTypeInfo<T>
 constexpr std::string_view case_name(T const& sum)

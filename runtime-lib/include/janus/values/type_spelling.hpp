@@ -1,6 +1,5 @@
 #pragma once
-// generic_name<"shop.Cell", T>: the stored name of a generic grain, "shop.Cell[i64]". Spells what
-// may be an argument of one as Janus does. Compile-time only.
+// Spells C++ types in Janus syntax at compile time, for the stored names of generic grains.
 
 #include <array>
 #include <cstddef>
@@ -30,7 +29,7 @@ template <class M> class ActorRef;
 
 namespace detail {
 
-// Text as an argument of a template.
+// A string that can be a template argument.
 template <std::size_t N> struct FixedText {
     constexpr FixedText(char const (&text)[N])
     {
@@ -43,7 +42,7 @@ template <std::size_t N> struct FixedText {
     std::array<char, N> letters{};
 };
 
-// Takes text, and counts what does not fit.
+// Appends text to `to`, or only counts its size if `to` is null.
 struct SpellingBuffer {
     char* to = nullptr;
     std::size_t size = 0;
@@ -85,7 +84,7 @@ template <class... Parts> constexpr void write_arguments(SpellingBuffer& out)
     out.add("]");
 }
 
-// A generic type of the program.
+// Spells a generic type that the program declares.
 template <template <class...> class G, class... Parts> struct Spelled<G<Parts...>> {
     static constexpr void write(SpellingBuffer& out)
     {
@@ -230,6 +229,7 @@ inline constexpr auto generic_letters_of = generic_letters<base, Arguments...>()
 
 } // namespace detail
 
+/// Used by generated code. The stored name of a generic grain, such as `shop.Cell[i64]`.
 template <detail::FixedText base, class... Arguments>
 inline constexpr std::string_view generic_name{
     detail::generic_letters_of<base, Arguments...>.data(),

@@ -1,6 +1,5 @@
 #pragma once
-// Unique<T, Tag>: a type of its own around a T, Janus's `type UserId = unique String`. Made and
-// unwrapped explicitly; compares, hashes, prints and is stored as its content. A value.
+// Janus's `type UserId = unique String`.
 
 #include <compare>
 #include <concepts>
@@ -10,6 +9,8 @@
 
 namespace janus {
 
+/// A distinct type that wraps a `T` and never converts implicitly. It is compared, hashed, printed
+/// and stored like its content.
 template <class T, class Tag> class Unique {
 public:
     using value_type = T;
@@ -17,10 +18,11 @@ public:
     Unique() = default;
     explicit Unique(T value) : value_(std::move(value)) {}
 
+    /// Returns the wrapped value.
     T const& value() const { return value_; }
     T& value() { return value_; }
 
-    // Templates, so that a program's own operators go before them.
+    // These operators are templates, so that a program's own operators take precedence.
     template <std::same_as<Unique> Same> friend bool operator==(Same const& a, Same const& b)
     {
         return a.value_ == b.value_;

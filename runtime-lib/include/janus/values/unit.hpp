@@ -1,6 +1,5 @@
 #pragma once
-// Unit: the value of Janus's `void` where a value is needed, such as `Reply<void>` stored in a
-// container. It is empty, all units are equal. Any thread may use it.
+// Janus's `void` as a value.
 
 #include <compare>
 #include <functional>
@@ -9,6 +8,7 @@
 
 namespace janus {
 
+/// The empty type that represents Janus's `void` where a value is needed. All units are equal.
 struct Unit {
     friend constexpr bool operator==(Unit, Unit) { return true; }
     friend constexpr std::strong_ordering operator<=>(Unit, Unit)
@@ -41,7 +41,7 @@ concept OtherNothing = Nothing<T> && Nothing<U> && !std::is_same_v<T, U>;
 
 template <class T> using UnitIfVoid = std::conditional_t<std::is_void_v<T>, Unit, T>;
 
-// Calls `function`; where that gives nothing, gives a Unit.
+// Calls `function` and returns its result, or a Unit if it returns void.
 template <class F, class... Arguments>
 constexpr decltype(auto) value_of(F&& function, Arguments&&... arguments)
 {

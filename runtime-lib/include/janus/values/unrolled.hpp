@@ -1,6 +1,6 @@
 #pragma once
-// JANUS_UNROLLED stands in front of a loop with a brief body. clang decides by itself; g++ unrolls
-// only when told.
+// Put JANUS_UNROLLED before a loop with a short body. clang unrolls such loops by itself, but g++
+// needs the pragma.
 
 #if defined(__OPTIMIZE__) && !defined(__OPTIMIZE_SIZE__) && !defined(__clang__)
 #define JANUS_UNROLLED _Pragma("GCC unroll 4")

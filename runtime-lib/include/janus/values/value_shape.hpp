@@ -1,7 +1,7 @@
 #pragma once
-// How the runtime sees the shape of a value: which library type it is, its fields, the case it
-// holds. Text, hash, footprint and codec are all derived through these few functions, so a type is
-// described once, by its `serialize`. Compile-time only; any thread may use it.
+// Reflection on values: which library type a value has, its fields, and the case it holds. Text,
+// hash, footprint and codec are all derived through these functions, so a type is described only
+// once, by its `serialize`.
 
 #include <array>
 #include <cstddef>
@@ -53,7 +53,7 @@ concept TupleShape = is_instance<std::tuple, T>;
 template <class T>
 concept ArrayShape = is_std_array<T>;
 
-// Never called; stands for any archive in the concept below.
+// A dummy archive for the concept below.
 struct AnyArchive {
     template <class T> AnyArchive& operator&(T const&) { return *this; }
 };
@@ -85,7 +85,7 @@ template <class T, class Function> void for_each_field(T const& record, Function
 {
     if constexpr (Record<T>) {
         FieldVisitor<Function> visitor(function);
-        // `serialize` is one function for both directions and hence not const; visiting only reads.
+        // `serialize` is not const because it also loads, but this visitor only reads.
         const_cast<T&>(record).serialize(visitor, 0u);
     }
 }
@@ -104,7 +104,7 @@ template <class SumType, class Function> void visit_case(SumType& sum, Function 
     visit_case(sum, function, sum.value);
 }
 
-// The name of an enum's value, or nothing if it has none.
+// Returns the name of an enum's value, or an empty string if it has none.
 template <class E> constexpr std::string_view enum_name(E value)
 {
     for (auto const& known : type_info<E>::cases) {
@@ -115,7 +115,7 @@ template <class E> constexpr std::string_view enum_name(E value)
     return {};
 }
 
-// It has a name, or is made of flags that have.
+// Returns whether the value is a declared case, or a combination of declared flags.
 template <class E> constexpr bool is_known_value(E value)
 {
     if constexpr (requires { requires type_info<E>::is_flags; }) {
@@ -129,7 +129,7 @@ template <class E> constexpr bool is_known_value(E value)
     }
 }
 
-// The part of a type's name after its last dot.
+// Returns the part of a type's name after its last dot.
 constexpr std::string_view short_name(std::string_view name)
 {
     return name.substr(name.rfind('.') + 1);

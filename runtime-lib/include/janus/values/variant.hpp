@@ -1,8 +1,6 @@
 #pragma once
-// Variant<Cases...>: one value of several types, as in every message, union, error and result. Its
-// layout and its names are those of std::variant, which took more than half of the time to compile
-// a module (decision 73). It always has a value: cases must move without throwing. As safe across
-// threads as its content is.
+// A replacement for std::variant, which took more than half of the time to compile a module
+// (decision 73).
 
 #include <cstddef>
 #include <cstdint>
@@ -12,7 +10,7 @@
 
 #include <janus/values/copy_traits.hpp>
 
-// g++ loses track of what is held, and warns of reading what is not.
+// g++ cannot tell which case is present, and gives false warnings about reading it.
 #pragma GCC diagnostic push
 #ifndef __clang__
 #pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
@@ -47,13 +45,16 @@ concept Among = (std::is_same_v<T, Cases> || ...);
 
 } // namespace detail
 
-// Each operation is one function that folds over the cases, instead of some functions for each.
+/// Holds one of several types, with the layout and the names of `std::variant`. It is never
+/// valueless, so the cases must move without throwing. It is as thread-safe as its content is. Each
+/// operation is a single fold over the cases, which keeps compilation fast.
 template <class... Cases> class Variant {
     static_assert(sizeof...(Cases) <= 256);
     static constexpr bool is_trivial = (detail::CopiedAsBytes<Cases> && ...);
     static constexpr bool can_copy = (detail::Copyable<Cases> && ...);
 
 public:
+    /// The type of the case at `index`.
     template <std::size_t index> using At = typename detail::TypeAt<index, Cases...>::type;
 
     // clang-format off
@@ -72,7 +73,8 @@ public:
         ::new (data()) At<index>(static_cast<T&&>(content));
     }
 
-    // All five twice: g++ 12 counts a member that has no twin even if its constraint is false.
+    // Each special member has both forms, because g++ 12 considers a member without a counterpart
+    // even if its constraint is false.
     Variant(Variant const&) requires is_trivial = default;
     Variant(Variant&&) requires is_trivial = default;
     Variant& operator=(Variant const&) requires is_trivial = default;
@@ -112,11 +114,12 @@ public:
     }
         // clang-format on
 
+        /// Returns the position of the current case in `Cases`.
         std::size_t index() const noexcept
         {
             return index_;
         }
-        // Where the case lies that `index` names.
+        /// Returns the address of the current case.
         void* data() noexcept
         {
             return bytes_;
@@ -140,7 +143,7 @@ public:
         std::uint8_t index_;
 };
 
-// The case that `index()` has established; anything else is undefined.
+/// Returns the case at `index`. The behaviour is undefined if the variant holds another case.
 template <std::size_t index, class... Cases> auto& get(Variant<Cases...>& variant)
 {
     return *static_cast<typename detail::TypeAt<index, Cases...>::type*>(variant.data());
@@ -150,7 +153,7 @@ template <std::size_t index, class... Cases> auto const& get(Variant<Cases...> c
     return get<index>(const_cast<Variant<Cases...>&>(variant));
 }
 
-// Null if it holds another case.
+/// Returns a pointer to the case, or null if the variant holds another case.
 template <class Case, class... Cases> Case* get_if(Variant<Cases...>* variant)
 {
     static_assert(detail::Among<Case, Cases...>);

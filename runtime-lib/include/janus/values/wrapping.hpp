@@ -1,12 +1,12 @@
 #pragma once
-// Wrapping arithmetic: what `--wrap` makes of Janus's operators, under the names of checked.hpp.
-// Integers wrap around in two's complement; division by zero and bad shifts still panic. Any thread
-// may use it.
+// The arithmetic that `--wrap` selects, with the same names as in checked.hpp. Integers wrap around
+// in two's complement. Any thread may call these functions.
 
 #include <janus/values/checked.hpp>
 
 namespace janus::wrapping {
 
+/// Returns `a + b`, wrapping on overflow.
 template <Number T> constexpr T add(T a, std::type_identity_t<T> b)
 {
     if constexpr (std::floating_point<T>) {
@@ -18,6 +18,7 @@ template <Number T> constexpr T add(T a, std::type_identity_t<T> b)
     }
 }
 
+/// Returns `a - b`, wrapping on overflow.
 template <Number T> constexpr T subtract(T a, std::type_identity_t<T> b)
 {
     if constexpr (std::floating_point<T>) {
@@ -29,6 +30,7 @@ template <Number T> constexpr T subtract(T a, std::type_identity_t<T> b)
     }
 }
 
+/// Returns `a * b`, wrapping on overflow.
 template <Number T> constexpr T multiply(T a, std::type_identity_t<T> b)
 {
     if constexpr (std::floating_point<T>) {
@@ -40,6 +42,7 @@ template <Number T> constexpr T multiply(T a, std::type_identity_t<T> b)
     }
 }
 
+/// Returns `a / b`, wrapping on overflow. Integers panic with P003 if `b` is 0.
 template <Number T>
 constexpr T divide(T a, std::type_identity_t<T> b, detail::Place where = detail::Place::current())
 {
@@ -51,6 +54,7 @@ constexpr T divide(T a, std::type_identity_t<T> b, detail::Place where = detail:
     return janus::divide(a, b, where);
 }
 
+/// Does the same as `janus::remainder`, which cannot overflow.
 template <Number T>
 constexpr T remainder(T a, std::type_identity_t<T> b,
                       detail::Place where = detail::Place::current())
@@ -58,11 +62,13 @@ constexpr T remainder(T a, std::type_identity_t<T> b,
     return janus::remainder(a, b, where);
 }
 
+/// Returns `-a`, wrapping on overflow.
 template <Number T> constexpr T negate(T a)
 {
     return wrapping::subtract(T{}, a);
 }
 
+/// Returns the power, wrapping on overflow. Integers panic with P002 for a negative exponent.
 template <Number T, Number N>
 constexpr T power(T base, N exponent, detail::Place where = detail::Place::current())
 {
@@ -74,19 +80,21 @@ constexpr T power(T base, N exponent, detail::Place where = detail::Place::curre
     }
 }
 
+/// Does the same as `janus::shift_left`, including its panic.
 template <Integer T, Integer N>
 constexpr T shift_left(T a, N amount, detail::Place where = detail::Place::current())
 {
     return janus::shift_left(a, amount, where);
 }
 
+/// Does the same as `janus::shift_right`, including its panic.
 template <Integer T, Integer N>
 constexpr T shift_right(T a, N amount, detail::Place where = detail::Place::current())
 {
     return janus::shift_right(a, amount, where);
 }
 
-// Integers keep their low bits; from a float it is checked all the same.
+/// Converts between integers by keeping the low bits. Other conversions are still checked.
 template <class To, class From>
 constexpr To convert(From value, detail::Place where = detail::Place::current())
 {
