@@ -179,14 +179,15 @@ private:
     void read()
     {
         for (int steps = 64; steps > 0 && can_read(); --steps) {
-            bool const goes_on = has_unread_ || connection_->fetch();
+            bool const has_more = has_unread_ || connection_->fetch();
             std::string_view const bytes = connection_->unread();
             Framing::Step step{bytes.size()};
-            if (stage_ != Stage::open || (!goes_on && !connection_->failure().empty())) {
-                is_at_end_ = !goes_on;
-            } else if (!goes_on || !bytes.empty()) {
+            if (stage_ != Stage::open || (!has_more && !connection_->failure().empty())) {
+                is_at_end_ = !has_more;
+            } else if (!has_more || !bytes.empty()) {
                 last_activity_ = cell().runtime->coarse_milliseconds();
-                step = goes_on ? outbox_->framing->read(bytes) : outbox_->framing->read_last(bytes);
+                step =
+                    has_more ? outbox_->framing->read(bytes) : outbox_->framing->read_last(bytes);
             }
             connection_->consume(step.used);
             has_unread_ = step.used != 0 && step.used != bytes.size();
