@@ -229,7 +229,7 @@ void Analysis::check_bodies()
     for (auto const& declared : declarations_.supervisors)
         resolve_supervisor(environment_, *declared.entity, *declared.syntax, *declared.scope);
     check_supervisor_cycles(environment_);
-    note_default_fields(environment_, declarations_);
+    record_default_fields(environment_, declarations_);
     for (auto const& declared : declarations_.globals)
         check_global(environment_, *declared.entity);
     check_default_fields(environment_, declarations_);
@@ -250,12 +250,12 @@ void Analysis::check_bodies()
         if (module.main)
             check_main(*module.main);
     if (declarations_.script_main) {
-        settle_script_names(environment_, *declarations_.script_scope, declarations_.script);
+        finalize_script_globals(environment_, *declarations_.script_scope, declarations_.script);
         BodyChecker checker{environment_, {declarations_.script_scope, {}, nullptr}};
         checker.script_body(*declarations_.script_main, declarations_.script);
         checker.finish();
     }
-    settle_receivers(environment_);
+    propagate_receiver_mutations(environment_);
 }
 
 /// Checks that `main` has no parameters, and returns either an exit code or nothing.

@@ -10,8 +10,8 @@ namespace {
 
 /// `Fields` is what a struct or a case keeps its fields in.
 template <class Fields>
-void note_defaults(Environment& environment, FieldDefault where, ast::List<ast::Field> syntax,
-                   Fields& fields)
+void record_defaults(Environment& environment, FieldDefault where, ast::List<ast::Field> syntax,
+                     Fields& fields)
 {
     for (std::size_t at = 0; at < syntax.size(); ++at) {
         where.value = syntax[at].value;
@@ -37,19 +37,19 @@ void check_defaults(Environment& environment, TypeContext const& context, Fields
 
 } // namespace
 
-void note_default_fields(Environment& environment, Declarations const& declarations)
+void record_default_fields(Environment& environment, Declarations const& declarations)
 {
     for (auto const& declared : declarations.structs)
-        note_defaults(environment, {nullptr, declared.scope, &declared.entity->generics},
-                      declared.syntax->fields, declared.entity->fields);
+        record_defaults(environment, {nullptr, declared.scope, &declared.entity->generics},
+                        declared.syntax->fields, declared.entity->fields);
     for (auto const& declared : declarations.variants) {
         // A case that is declared twice is there once.
         auto syntax = declared.syntax->variants.begin();
         for (Case& case_ : declared.entity->cases) {
             while (syntax->name.text != case_.name)
                 ++syntax;
-            note_defaults(environment, {nullptr, declared.scope, &declared.entity->generics},
-                          syntax->fields, case_.fields);
+            record_defaults(environment, {nullptr, declared.scope, &declared.entity->generics},
+                            syntax->fields, case_.fields);
         }
     }
 }
@@ -65,7 +65,7 @@ void check_default_fields(Environment& environment, Declarations const& declarat
                            case_.fields);
 }
 
-bool needs_itself(Environment& environment, FunctionSyntax const& syntax, std::size_t at)
+bool report_cyclic_default(Environment& environment, FunctionSyntax const& syntax, std::size_t at)
 {
     auto const& begun = syntax.begun_defaults;
     if (std::find(begun.begin(), begun.end(), at) == begun.end())
@@ -82,7 +82,7 @@ Expr* default_argument(Environment& environment, Function& function, std::size_t
         return made;
     FunctionSyntax& syntax = environment.function_syntax[&function];
     ast::Expr const* const written = syntax.syntax->parameters[at].value;
-    if (needs_itself(environment, syntax, at)) {
+    if (report_cyclic_default(environment, syntax, at)) {
         auto* unknown = environment.make<Expr>();
         unknown->kind = ExprKind::unit;
         unknown->span = written->span;

@@ -6,11 +6,11 @@
 namespace janus::semantics {
 
 /// Fields: all are noted before the first is checked, as one may need the default of another.
-void note_default_fields(Environment& environment, Declarations const& declarations);
+void record_default_fields(Environment& environment, Declarations const& declarations);
 void check_default_fields(Environment& environment, Declarations const& declarations);
 
 /// Whether the default value of a parameter is wanted while it is being checked: S2002.
-bool needs_itself(Environment& environment, FunctionSyntax const& syntax, std::size_t at);
+bool report_cyclic_default(Environment& environment, FunctionSyntax const& syntax, std::size_t at);
 /// The value of a parameter that a call leaves out; checked once.
 Expr* default_argument(Environment& environment, Function& function, std::size_t at);
 /// Also those that no call needs.

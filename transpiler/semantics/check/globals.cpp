@@ -47,26 +47,26 @@ void check_global(Environment& environment, Global& global)
 
 namespace {
 
-struct Need {
+struct GlobalDependency {
     Global* global = nullptr;
-    bool at_once = false; // not only when a closure or function is called, perhaps later
+    bool is_immediate = false; // not only when a closure or function is called, perhaps later
 };
 
 /// The module-level values that an initialiser reads, also through the functions it calls.
-class Needs final : public Visitor {
+class DependencyFinder final : public Visitor {
 public:
-    explicit Needs(Builtins const& builtins) : builtins_(builtins) {}
+    explicit DependencyFinder(Builtins const& builtins) : builtins_(builtins) {}
 
     using Visitor::visit;
 
     void visit(Expr*& slot) override
     {
         if (slot->kind == ExprKind::global)
-            found.push_back({as<GlobalRef>(*slot).global, at_once_});
+            found.push_back({as<GlobalRef>(*slot).global, is_immediate_});
         else if (slot->kind == ExprKind::call)
             call(*slot);
-        else if (slot->kind == ExprKind::intrinsic && at_once_ && needs_system(*slot))
-            starts = slot;
+        else if (slot->kind == ExprKind::intrinsic && is_immediate_ && needs_system(*slot))
+            actor_start = slot;
         else if (slot->kind == ExprKind::function_reference)
             later([&] { follow(as<FunctionRef>(*slot).function); });
         for_each_child(*slot, *this);
@@ -91,9 +91,9 @@ public:
         later([&] { Visitor::visit_function(closure); });
     }
 
-    std::vector<Need> found;
-    Expr const* starts = nullptr; // an actor, before anything runs
-    Expr const* waits = nullptr;  // a `Reply`, before anybody could wait for it
+    std::vector<GlobalDependency> found;
+    Expr const* actor_start = nullptr;    // an actor, before anything runs
+    Expr const* reply_creation = nullptr; // a `Reply`, before anybody could wait for it
 
 private:
     void call(Expr const& expression)
@@ -101,8 +101,8 @@ private:
         Function* const function = as<Call>(expression).function;
         bool const reply = function && function->name == "new" && function->owner &&
                            function->owner->structure == builtins_.reply;
-        if (reply && at_once_)
-            waits = &expression;
+        if (reply && is_immediate_)
+            reply_creation = &expression;
         follow(function);
     }
 
@@ -115,9 +115,9 @@ private:
 
     template <class Visit> void later(Visit const& visit)
     {
-        bool const before = std::exchange(at_once_, false);
+        bool const before = std::exchange(is_immediate_, false);
         visit();
-        at_once_ = before;
+        is_immediate_ = before;
     }
 
     void follow(Function* function)
@@ -127,7 +127,7 @@ private:
     }
 
     Builtins const& builtins_;
-    bool at_once_ = true;
+    bool is_immediate_ = true;
     std::unordered_set<Function const*> seen_;
     std::unordered_set<Expr const*> seen_defaults_;
 };
@@ -136,40 +136,44 @@ class GlobalOrder {
 public:
     explicit GlobalOrder(Environment& environment) : environment_(environment) {}
 
-    void make(Global& global, bool at_once)
+    void make(Global& global, bool is_immediate)
     {
-        if (places_.contains(&global))
+        if (positions_.contains(&global))
             return;
-        auto const same = [&](Need const& need) { return need.global == &global; };
+        auto const same = [&](GlobalDependency const& dependency) {
+            return dependency.global == &global;
+        };
         auto const before = std::find_if(path_.begin(), path_.end(), same);
         if (before != path_.end()) {
             bool const certain =
-                std::all_of(before + 1, path_.end(), [](Need const& need) { return need.at_once; });
-            if (at_once && certain)
+                std::all_of(before + 1, path_.end(), [](GlobalDependency const& dependency) {
+                    return dependency.is_immediate;
+                });
+            if (is_immediate && certain)
                 report({before, path_.end()});
             return;
         }
-        path_.push_back({&global, at_once});
-        Needs needs(environment_.builtins);
+        path_.push_back({&global, is_immediate});
+        DependencyFinder finder(environment_.builtins);
         if (global.initial)
-            needs.visit(global.initial);
+            finder.visit(global.initial);
         else if (global.type) // a variable that only the statements of a script use has none
-            needs.visit_zero(global.type);
-        for (Need const& need : needs.found)
-            make(*need.global, need.at_once);
-        if (needs.starts)
+            finder.visit_zero(global.type);
+        for (GlobalDependency const& dependency : finder.found)
+            make(*dependency.global, dependency.is_immediate);
+        if (finder.actor_start)
             environment_.report(
-                Diagnostic{Code::P0010, needs.starts->span,
+                Diagnostic{Code::P0010, finder.actor_start->span,
                            "no actor can be started before `main` runs"}
                     .at(global.span, "this value is made before that")
                     .suggest("start it in `main`, and hand it on or `register` it"));
-        if (needs.waits)
-            environment_.report(Diagnostic{Code::P0010, needs.waits->span,
+        if (finder.reply_creation)
+            environment_.report(Diagnostic{Code::P0010, finder.reply_creation->span,
                                            "nobody can wait for a `Reply` before `main` runs"}
                                     .at(global.span, "this value is made before that")
                                     .suggest("make it where its answer is waited for"));
         path_.pop_back();
-        places_.emplace(&global, places_.size());
+        positions_.emplace(&global, positions_.size());
     }
 
     void sort(Module& module) const
@@ -179,7 +183,7 @@ public:
             if (declaration.global)
                 sorted.push_back(declaration.global);
         std::sort(sorted.begin(), sorted.end(), [&](Global const* left, Global const* right) {
-            return places_.at(left) < places_.at(right);
+            return positions_.at(left) < positions_.at(right);
         });
         auto next = sorted.begin();
         for (Declaration& declaration : module.declarations)
@@ -188,21 +192,21 @@ public:
     }
 
 private:
-    void report(std::vector<Need> const& circle)
+    void report(std::vector<GlobalDependency> const& cycle)
     {
-        Global const& first = *circle.front().global;
+        Global const& first = *cycle.front().global;
         if (!reported_.insert(&first).second)
             return;
         std::string const name = "`" + std::string(first.name) + "`";
         Diagnostic problem{Code::S2002, first.span, name + " needs its own value"};
-        for (auto need = circle.begin() + 1; need != circle.end(); ++need)
-            problem.at(need->global->span, "through this one");
+        for (auto dependency = cycle.begin() + 1; dependency != cycle.end(); ++dependency)
+            problem.at(dependency->global->span, "through this one");
         environment_.report(std::move(problem));
     }
 
     Environment& environment_;
-    std::vector<Need> path_;
-    std::unordered_map<Global const*, std::size_t> places_;
+    std::vector<GlobalDependency> path_;
+    std::unordered_map<Global const*, std::size_t> positions_;
     std::unordered_set<Global const*> reported_;
 };
 

@@ -19,8 +19,8 @@ bool report_immutable(Environment& environment, Local& local, Diagnostic problem
     return allowed;
 }
 
-void changes_local(Environment& environment, Local& local, Function* caller,
-                   std::string_view method, Span receiver)
+void record_mutation(Environment& environment, Local& local, Function* caller,
+                     std::string_view method, Span receiver)
 {
     local.assigned = true;
     if (caller)
@@ -34,7 +34,7 @@ void changes_local(Environment& environment, Local& local, Function* caller,
                          .suggest("declare it with `var`"));
 }
 
-void settle_receivers(Environment& environment)
+void propagate_receiver_mutations(Environment& environment)
 {
     std::vector<ReceiverUse>& uses = environment.receiver_uses;
     auto const unknown = [](ReceiverUse const& use) { return !use.method->mutates_self; };
@@ -43,7 +43,7 @@ void settle_receivers(Environment& environment)
         if (changed == uses.end())
             return;
         std::for_each(changed, uses.end(), [&](ReceiverUse const& use) {
-            changes_local(environment, *use.local, use.caller, use.method->name, use.receiver);
+            record_mutation(environment, *use.local, use.caller, use.method->name, use.receiver);
         });
         uses.erase(changed, uses.end());
     }

@@ -17,7 +17,7 @@ public:
 };
 
 /// A value that is the same whenever it is made.
-class Plain final : public Visitor {
+class LiteralCheck final : public Visitor {
 public:
     using Visitor::visit;
     void visit(Expr*& slot) override
@@ -47,7 +47,7 @@ public:
     bool found = true;
 };
 
-Let* made_value(Environment& environment, Global* global, Expr* value, Span span)
+Let* global_initializer(Environment& environment, Global* global, Expr* value, Span span)
 {
     auto* made = environment.make<Let>();
     made->kind = StmtKind::let;
@@ -90,15 +90,15 @@ void check_script_global(Environment& environment, Global& global)
     }
 }
 
-void settle_script_names(Environment& environment, ModuleScope& scope,
-                         std::vector<ast::Stmt const*> const& script)
+void finalize_script_globals(Environment& environment, ModuleScope& scope,
+                             std::vector<ast::Stmt const*> const& script)
 {
     for (ast::Stmt const* statement : script) {
         auto const found = environment.script_values.find(statement);
         if (found == environment.script_values.end())
             continue;
         ScriptValue const& shared = found->second;
-        Plain plain;
+        LiteralCheck plain;
         if (Expr* value = shared.value)
             plain.visit(value);
         for (Global* global : shared.globals) {
@@ -124,7 +124,7 @@ Stmt* make_script_values(Environment& environment, ScriptValue& shared)
         return nullptr;
     Span const span = first->declaration;
     if (!shared.pattern)
-        return made_value(environment, first, shared.value, span);
+        return global_initializer(environment, first, shared.value, span);
     auto* whole = environment.make<Let>();
     whole->kind = StmtKind::let;
     whole->span = span;
@@ -143,7 +143,7 @@ Stmt* make_script_values(Environment& environment, ScriptValue& shared)
             part->span = global->span;
             part->type = local->type;
             part->local = local;
-            statements.push_back(made_value(environment, global, part, global->span));
+            statements.push_back(global_initializer(environment, global, part, global->span));
         }
     auto* block = environment.make<Block>();
     block->kind = ExprKind::block;

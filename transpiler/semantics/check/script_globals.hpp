@@ -11,8 +11,8 @@ namespace janus::semantics {
 void check_script_global(Environment& environment, Global& global);
 
 /// Takes those back that nobody spoke of. After everything but the script itself is checked.
-void settle_script_names(Environment& environment, ModuleScope& scope,
-                         std::vector<ast::Stmt const*> const& script);
+void finalize_script_globals(Environment& environment, ModuleScope& scope,
+                             std::vector<ast::Stmt const*> const& script);
 
 /// The rest of the statement in the script, if it binds such names. Null: nothing.
 Stmt* make_script_values(Environment& environment, ScriptValue& value);

@@ -293,8 +293,8 @@ void SupervisorReader::child_body(ChildSpec& child, ast::Child const& syntax)
     std::vector<Local*> const& parameters =
         child.actor ? child.actor->parameters : child.supervisor->parameters;
     BodyChecker body = checker();
-    child.arguments = body.constructor_arguments(parameters, syntax.arguments, described(child),
-                                                 syntax.span, substitution_of(child));
+    child.arguments = body.constructor_arguments(
+        parameters, syntax.arguments, describe_child(child), syntax.span, substitution_of(child));
     body.finish();
 }
 
@@ -370,7 +370,7 @@ void SupervisorReader::bodies()
 
 } // namespace
 
-std::string described(ChildSpec const& child)
+std::string describe_child(ChildSpec const& child)
 {
     return child.actor ? "actor `" + std::string(child.actor->name) + "`"
                        : "supervisor `" + std::string(child.supervisor->name) + "`";

@@ -12,7 +12,7 @@ void resolve_supervisor(Environment& environment, Supervisor& supervisor,
 /// The type arguments of a child's actor.
 Substitution substitution_of(ChildSpec const& child);
 /// "actor `Worker`".
-std::string described(ChildSpec const& child);
+std::string describe_child(ChildSpec const& child);
 /// Reports supervisors that would start themselves, without end.
 void check_supervisor_cycles(Environment& environment);
 /// The arguments of its children and the numbers of its options.

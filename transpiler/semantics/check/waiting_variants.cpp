@@ -33,7 +33,7 @@ Function* WaitingVariants::make(Function& original, WaitingParameters const& wai
     again.checked = again.checking = false;
     environment_.function_syntax[&made] = again;
     made.module = user;
-    if (!checks(made)) {
+    if (!check_silently(made)) {
         made.body = nullptr;
         return nullptr;
     }
@@ -83,7 +83,7 @@ Function& WaitingVariants::copy(Function& original, WaitingParameters const& wai
 }
 
 /// A problem of the waiting version alone is no mistake in the function.
-bool WaitingVariants::checks(Function& made)
+bool WaitingVariants::check_silently(Function& made)
 {
     diagnostics::Diagnostics scratch;
     std::swap(environment_.diagnostics, scratch);

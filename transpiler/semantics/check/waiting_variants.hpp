@@ -27,7 +27,7 @@ private:
     Function* make(Function& original, WaitingParameters const& waiting, Module* user);
     Function* make_library_version(Function& original, WaitingParameters const& waiting);
     Function& copy(Function& original, WaitingParameters const& waiting);
-    bool checks(Function& made);
+    bool check_silently(Function& made);
 
     struct Origin {
         Function* function = nullptr;

@@ -11,9 +11,10 @@ namespace janus::semantics {
 /// Whether the field is stored: `var`s of a grain are, unless a tag or annotation says otherwise.
 void ActorState::storage_of(Field& field, ast::StateField const& syntax, MemoryTag written)
 {
-    FieldAnnotations const said = read_field_annotations(environment_, syntax.annotations);
-    field.tag = said.tag != MemoryTag::none ? said.tag : written;
-    if (field.tag == MemoryTag::none && !said.persists)
+    FieldAnnotations const from_annotations =
+        read_field_annotations(environment_, syntax.annotations);
+    field.tag = from_annotations.tag != MemoryTag::none ? from_annotations.tag : written;
+    if (field.tag == MemoryTag::none && !from_annotations.persists)
         field.tag = actor_.options.memory;
     field.transient = field.tag != MemoryTag::none || !field.mutable_;
     field.stored_as = read_stored_name(environment_, syntax.annotations);

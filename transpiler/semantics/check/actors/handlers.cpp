@@ -71,7 +71,7 @@ void Handlers::warn_of_lost_reply(Pattern const& pattern)
 
 void Handlers::arm(ast::ReceiveArm const& syntax)
 {
-    std::size_t const mistakes = environment_.diagnostics.error_count();
+    std::size_t const errors_before = environment_.diagnostics.error_count();
     BodyChecker body{environment_, scope_, actor_};
     Arm made;
     arm_annotations(made, syntax);
@@ -107,7 +107,7 @@ void Handlers::arm(ast::ReceiveArm const& syntax)
     body.state().pop_frame();
     body.finish();
     bool const leaves = made.body->type->kind == TypeKind::never;
-    if (!leaves && environment_.diagnostics.error_count() == mistakes)
+    if (!leaves && environment_.diagnostics.error_count() == errors_before)
         warn_of_lost_reply(*made.pattern);
     if (actor_.message_local) {
         made.names_message = actor_.message_local->used;

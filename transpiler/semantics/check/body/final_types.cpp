@@ -65,7 +65,7 @@ static void check_type_bounds(Environment& environment, Expr const& made)
 void FinalTypes::finish()
 {
     environment_.choices.clear();
-    for (TypeRef const element : body_.integers_if_open)
+    for (TypeRef const element : body_.default_to_integer)
         if (inference_.is_variable(element, VariableKind::any))
             inference_.unify(element, scalar(TypeKind::i64));
     for (Local* local : body_.locals)
@@ -118,7 +118,7 @@ void FinalTypes::finish()
     body_.closures.clear();
     body_.type_lists.clear();
     body_.pending_bounds.clear();
-    body_.integers_if_open.clear();
+    body_.default_to_integer.clear();
     body_.compared.clear();
     inference_.reset();
 }

@@ -27,13 +27,13 @@ struct Frame {
     bool script = false;            // it may fail once something in it can
     bool task = false;              // an error that escapes is the task's failure
     Local const* nursery = nullptr; // of a task, if it has one
-    bool keeps_going = false;       // of a `receive` without arms: `return` alone is `return 0`
+    bool is_message_body = false;   // of a `receive` without arms: `return` alone is `return 0`
     /// `ensures e`, with the names that were in scope where it was written.
-    struct Promise {
+    struct Postcondition {
         ast::Expr const* condition = nullptr;
         LocalScopes scopes;
     };
-    std::vector<Promise> promises;
+    std::vector<Postcondition> postconditions;
 };
 
 /// Where the alternatives of a pattern must bind the same names.

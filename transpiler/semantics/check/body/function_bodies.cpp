@@ -22,7 +22,7 @@ TypeRef FunctionBodies::common_result(Frame const& frame)
 namespace {
 
 /// Where a value was missing: the end of the body says more than its beginning.
-Span closing(Span body)
+Span end_keyword_span(Span body)
 {
     return body.size() > 3 ? Span{body.file, body.end - 3, body.end} : body;
 }
@@ -44,14 +44,15 @@ void FunctionBodies::infer_result_of(Function& function, Frame& frame, Expr& bod
     bool const exits = function.name == "main" && common && is_integer(inference_.shown(common));
     if (exits && !diverges) {
         // Falling off the end is exit code 0.
-        auto* code = node<Integer>(ExprKind::integer, closing(syntax.span), function.result);
+        auto* code =
+            node<Integer>(ExprKind::integer, end_keyword_span(syntax.span), function.result);
         as<Block>(body).value = code;
         body.type = function.result;
         parts_.contracts.end_contracts(as<Block>(body));
     } else if (common && resolve(common)->kind != TypeKind::error &&
                resolve(common)->kind != TypeKind::void_ && !diverges)
         report(
-            Diagnostic{Code::S0010, closing(syntax.span),
+            Diagnostic{Code::S0010, end_keyword_span(syntax.span),
                        "`" + std::string(function.name) + "` may end without returning a value"});
     body_.closures.push_back(&function);
 }
@@ -79,8 +80,9 @@ void FunctionBodies::function_body(Function& function, ast::Block const& syntax)
         infer_result_of(function, frame, *body, syntax);
     } else if (want == Want::outcome && !diverges) {
         // Falling off the end is success.
-        auto* done = node<Jump>(ExprKind::return_, closing(syntax.span), scalar(TypeKind::never));
-        done->value = convert(Conversion::ok, unit(closing(syntax.span)), result);
+        auto* done =
+            node<Jump>(ExprKind::return_, end_keyword_span(syntax.span), scalar(TypeKind::never));
+        done->value = convert(Conversion::ok, unit(end_keyword_span(syntax.span)), result);
         auto& made = as<Block>(*body);
         parts_.contracts.end_contracts(made);
         parts_.contracts.append(made, wrap(done));
@@ -89,11 +91,11 @@ void FunctionBodies::function_body(Function& function, ast::Block const& syntax)
         auto& made = as<Block>(*body);
         bool const valued = made.value && resolve(made.value->type)->kind != TypeKind::void_;
         if (valued) {
-            made.value = parts_.contracts.promised(coerce(made.value, result));
+            made.value = parts_.contracts.with_postconditions(coerce(made.value, result));
             made.type = made.value->type;
         } else {
             report(
-                Diagnostic{Code::S0010, closing(syntax.span),
+                Diagnostic{Code::S0010, end_keyword_span(syntax.span),
                            "`" + std::string(function.name) + "` may end without returning a value"}
                     .suggest("its result is " + show(result)));
         }
@@ -121,14 +123,16 @@ Expr* FunctionBodies::message_block(ast::Block const& syntax)
 {
     Frame frame;
     frame.result = scalar(TypeKind::i64);
-    frame.keeps_going = true;
+    frame.is_message_body = true;
     body_.push_frame(frame);
     Expr* body = parts_.statements.block(syntax, Want::nothing, nullptr);
     body_.pop_frame();
     if (resolve(body->type)->kind == TypeKind::never)
         return body;
-    auto* done = node<Jump>(ExprKind::return_, closing(syntax.span), scalar(TypeKind::never));
-    done->value = node<Integer>(ExprKind::integer, closing(syntax.span), scalar(TypeKind::i64));
+    auto* done =
+        node<Jump>(ExprKind::return_, end_keyword_span(syntax.span), scalar(TypeKind::never));
+    done->value =
+        node<Integer>(ExprKind::integer, end_keyword_span(syntax.span), scalar(TypeKind::i64));
     auto& made = as<Block>(*body);
     std::vector<Stmt*> statements{made.statements.begin(), made.statements.end()};
     if (made.value)

@@ -6,24 +6,24 @@
 
 namespace janus::semantics {
 
-bool NullTests::knows(Local const* local) const
+bool NullTests::is_non_null(Local const* local) const
 {
     return !shared(local) && std::any_of(tests_.begin(), tests_.end(), [&](Test const& test) {
-        return test.local == local && test.counts;
+        return test.local == local && test.is_valid;
     });
 }
 
-void NullTests::lost(Local const* local, Span span, std::string_view why)
+void NullTests::invalidate(Local const* local, Span span, std::string_view reason)
 {
     for (Test& test : tests_)
-        if (test.local == local && test.counts)
-            test = {local, false, span, why};
+        if (test.local == local && test.is_valid)
+            test = {local, false, span, reason};
 }
 
 void NullTests::enter_loop(ast::Block const& body)
 {
     for (Test& test : tests_)
-        if (test.counts && test.local->mutable_)
+        if (test.is_valid && test.local->mutable_)
             if (Span const span = assigned_in(body, test.local->name); !span.empty())
                 test = {test.local, false, span, "the loop changes it here"};
 }
@@ -32,8 +32,8 @@ std::vector<bool> NullTests::enter_closure(Span span)
 {
     std::vector<bool> known;
     for (Test& test : tests_) {
-        known.push_back(test.counts);
-        if (test.counts && test.local->mutable_)
+        known.push_back(test.is_valid);
+        if (test.is_valid && test.local->mutable_)
             test = {test.local, false, span, "this function may run when it has changed"};
     }
     return known;
@@ -42,14 +42,14 @@ std::vector<bool> NullTests::enter_closure(Span span)
 void NullTests::leave_closure(std::vector<bool> const& known)
 {
     for (std::size_t at = 0; at < known.size(); ++at)
-        tests_[at].counts = known[at];
+        tests_[at].is_valid = known[at];
 }
 
-NullTests::Test const* NullTests::lost_test(Local const* local) const
+NullTests::Test const* NullTests::invalidated_test(Local const* local) const
 {
     for (auto test = tests_.rbegin(); test != tests_.rend(); ++test)
         if (test->local == local)
-            return test->why.empty() ? nullptr : &*test;
+            return test->reason.empty() ? nullptr : &*test;
     return nullptr;
 }
 

@@ -14,11 +14,11 @@ class NullTests {
 public:
     std::size_t mark() const { return tests_.size(); }
     void forget(std::size_t mark) { tests_.resize(mark); }
-    void passed(Local* local) { tests_.push_back({local, true, {}, {}}); }
-    bool knows(Local const* local) const;
+    void record_non_null(Local* local) { tests_.push_back({local, true, {}, {}}); }
+    bool is_non_null(Local const* local) const;
 
-    /// `why` is for the reader: the test does not count any more because of what is at `span`.
-    void lost(Local const* local, Span span, std::string_view why);
+    /// `reason` is for the reader: the test does not count any more because of what is at `span`.
+    void invalidate(Local const* local, Span span, std::string_view reason);
     /// Somebody else may change it at any time from now on.
     void share(Local const* local) { shared_.insert(local); }
     bool shared(Local const* local) const { return shared_.count(local) != 0; }
@@ -30,12 +30,12 @@ public:
 
     struct Test {
         Local const* local = nullptr;
-        bool counts = false;
+        bool is_valid = false;
         Span span;
-        std::string_view why;
+        std::string_view reason;
     };
     /// The last test of this local, if it does not count any more.
-    Test const* lost_test(Local const* local) const;
+    Test const* invalidated_test(Local const* local) const;
 
 private:
     std::vector<Test> tests_;

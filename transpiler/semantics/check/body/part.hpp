@@ -82,8 +82,8 @@ protected:
     /// The same, but an integer if nothing says what.
     TypeRef any_or_integer(Span span)
     {
-        body_.integers_if_open.push_back(any(span));
-        return body_.integers_if_open.back();
+        body_.default_to_integer.push_back(any(span));
+        return body_.default_to_integer.back();
     }
     TypeReader types() { return TypeReader{environment_, body_.context}; }
 

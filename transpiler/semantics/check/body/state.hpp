@@ -47,7 +47,7 @@ struct BodyState {
     std::map<Local const*, std::vector<TypeRef>> task_errors;
     std::vector<Span> awaited; // calls that are awaited or spawned
     bool next_closure_is_task = false;
-    bool cancelled_apart = false; // an arm of the match is for `cancelled`
+    bool has_cancelled_arm = false; // an arm of the match is for `cancelled`
 
     // Made here; see final_types.hpp
     std::vector<Expr*> nodes;
@@ -57,8 +57,8 @@ struct BodyState {
     std::vector<Function*> closures;
     std::vector<NodeList<TypeRef>> type_lists;
     std::vector<PendingBounds> pending_bounds;
-    std::vector<Expr*> compared;           // operands of == and !=
-    std::vector<TypeRef> integers_if_open; // in `channel(n)`, `null`, `array.create(n)`
+    std::vector<Expr*> compared;             // operands of == and !=
+    std::vector<TypeRef> default_to_integer; // in `channel(n)`, `null`, `array.create(n)`
 };
 
 } // namespace janus::semantics

@@ -4,8 +4,8 @@
 
 namespace janus::semantics {
 
-std::optional<Diagnostic> wrongly_named(std::string const& callee, Names const& parameters,
-                                        ast::List<ast::Argument> arguments)
+std::optional<Diagnostic> find_naming_error(std::string const& callee, Names const& parameters,
+                                            ast::List<ast::Argument> arguments)
 {
     Names given;
     bool named = false;

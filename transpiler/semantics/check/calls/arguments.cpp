@@ -47,7 +47,7 @@ bool FunctionCalls::place_arguments(Function const& function, CallArguments cons
 }
 
 /// Says why the written arguments do not go with the parameters.
-Expr* FunctionCalls::misplaced(Function const& function, CallArguments const& arguments)
+Expr* FunctionCalls::report_bad_arguments(Function const& function, CallArguments const& arguments)
 {
     std::string const name = "`" + std::string(function.name) + "`";
     std::size_t const skip = arguments.receiver ? 1 : 0;
@@ -58,10 +58,10 @@ Expr* FunctionCalls::misplaced(Function const& function, CallArguments const& ar
     ast::List<ast::Argument> written = arguments.written;
     if (!written.empty() && !written.back().name && is_trailing_closure(written.back(), written))
         written = written.first(written.size() - 1);
-    if (std::optional<Diagnostic> problem = wrongly_named(name, names, written)) {
+    if (std::optional<Diagnostic> problem = find_naming_error(name, names, written)) {
         if (function.module)
             problem->at(function.span, "declared here");
-        parts_.methods.check_unplaced(arguments);
+        parts_.methods.check_for_errors_only(arguments);
         return fail(std::move(*problem));
     }
     std::size_t const count = function.parameters.size() - skip - (function.context ? 1 : 0);
@@ -76,7 +76,7 @@ Expr* FunctionCalls::misplaced(Function const& function, CallArguments const& ar
 namespace {
 
 /// The same value whenever it is looked at, so the call may look when it is made.
-bool keeps_its_value(Expr const& expression)
+bool has_stable_value(Expr const& expression)
 {
     switch (expression.kind) {
     case ExprKind::integer:
@@ -100,7 +100,7 @@ bool keeps_its_value(Expr const& expression)
 
 /// Returns whether the argument lends a `var` as a trait object, or an array `var` as a slice. The
 /// value of such an argument would be a copy.
-bool lends_variable(Expr const& argument)
+bool borrows_variable(Expr const& argument)
 {
     Expr const* const viewed = argument.kind == ExprKind::convert ? viewed_by(argument) : nullptr;
     if (!viewed || !(as<Convert>(argument).shares || viewed->type->kind == TypeKind::array))
@@ -116,7 +116,7 @@ std::vector<Let*> FunctionCalls::evaluate_arguments(Expr& call)
     std::vector<Let*> evaluated;
     auto const evaluate = [&](Expr*& argument) {
         bool const comes = argument && resolve(argument->type)->kind != TypeKind::never;
-        if (!comes || keeps_its_value(*argument))
+        if (!comes || has_stable_value(*argument))
             return;
         auto* let = statement_node<Let>(StmtKind::let, argument->span);
         let->local = environment_.make_local("", argument->span, argument->type);
@@ -127,7 +127,7 @@ std::vector<Let*> FunctionCalls::evaluate_arguments(Expr& call)
     };
     // A place that the call changes stays a place, and only its indices are evaluated.
     auto const prepare = [&](Expr*& argument, bool is_changed) {
-        if (!is_changed && !(argument && lends_variable(*argument)))
+        if (!is_changed && !(argument && borrows_variable(*argument)))
             return evaluate(argument);
         std::vector<Index*> indices;
         for (Expr const* part = argument; part; part = around(*part))

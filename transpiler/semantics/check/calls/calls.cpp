@@ -118,7 +118,7 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
 }
 
 /// `HashMap.new()`, or what else of the library gives such a value: `http.response(…)`.
-static std::string maker_of(ModuleScope const& prelude, TypeRef type, std::string_view name)
+static std::string constructor_hint(ModuleScope const& prelude, TypeRef type, std::string_view name)
 {
     std::string const usual = std::string(name) + ".new";
     std::string_view best;
@@ -152,7 +152,8 @@ Expr* Calls::call_type(ast::Call const& expression, ast::Name name, TypeRef type
     if (type == environment_.string())
         problem.suggest("write `$\"{…}\"` to make text of it");
     else if (type && type->kind == TypeKind::structure && type->structure->builtin)
-        problem.suggest("make one with `" + maker_of(environment_.prelude, type, name.text) + "`");
+        problem.suggest("make one with `" +
+                        constructor_hint(environment_.prelude, type, name.text) + "`");
     else
         problem.suggest("construct it with `" + std::string(name.text) + " { … }`");
     return fail(std::move(problem));

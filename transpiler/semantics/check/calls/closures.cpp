@@ -26,7 +26,7 @@ TypeRef Closures::closure_result(Frame const& frame, Expr*& body, bool known)
         if (Expr*& value = as<Jump>(*jump).value)
             value = coerce(value, result);
         else
-            as<Jump>(*jump).value = parts_.jumps.nothing_returned(jump->span, result);
+            as<Jump>(*jump).value = parts_.jumps.empty_return_value(jump->span, result);
     }
     bool const nothing = known && resolve(result)->kind == TypeKind::void_;
     if (ends && !nothing)

@@ -45,7 +45,7 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
         return function_argument(function, written, type);
     if (function.kind == FunctionKind::builtin && function.owner == environment_.string() &&
         parameter.type == function.owner)
-        return text_argument(written);
+        return string_argument(written);
     bool const time = parameter.name == "timeout" || parameter.name == "milliseconds";
     Expr* value = time && !function.module ? parts_.expressions.check_time(written, true)
                                            : check_as(written, type);
@@ -95,7 +95,7 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
     std::vector<ast::Argument const*> placed;
     std::size_t const skip = arguments.receiver ? 1 : 0;
     if (!place_arguments(function, arguments, placed))
-        return misplaced(function, arguments);
+        return report_bad_arguments(function, arguments);
     TypeRef const owner = arguments.receiver ? resolve(arguments.receiver->type) : static_owner;
     std::vector<TypeRef> variables;
     auto const& written = type_arguments.empty() ? arguments.type_arguments : type_arguments;
@@ -150,7 +150,7 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
     body_.type_lists.push_back(made->type_arguments);
     if (!skip || (owner && owner->kind == TypeKind::slice))
         return made;
-    settle_receiver(function, arguments);
+    check_receiver_mutation(function, arguments);
     return made;
 }
 
@@ -161,10 +161,10 @@ static bool changes_receiver(Environment& environment, Function& function)
     return function.mutates_self;
 }
 
-void FunctionCalls::settle_receiver(Function& function, CallArguments const& arguments)
+void FunctionCalls::check_receiver_mutation(Function& function, CallArguments const& arguments)
 {
     if (!changes_receiver(environment_, function))
-        return parts_.places.note_receiver(function, arguments.receiver);
+        return parts_.places.record_receiver_use(function, arguments.receiver);
     parts_.places.require_place(arguments.receiver, {function.name, function.span}, arguments.span);
     parts_.narrowing.forget_null_test(*arguments.receiver); // `option.take()` makes it null
 }

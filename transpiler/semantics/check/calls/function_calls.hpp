@@ -38,13 +38,13 @@ public:
 private:
     Expr* argument(Function const&, Local const& parameter, ast::Expr const* written, TypeRef);
     Expr* function_argument(Function const& callee, ast::Expr const* written, TypeRef type);
-    void settle_receiver(Function& function, CallArguments const& arguments);
-    Expr* misplaced(Function const& function, CallArguments const& arguments);
+    void check_receiver_mutation(Function& function, CallArguments const& arguments);
+    Expr* report_bad_arguments(Function const& function, CallArguments const& arguments);
     void add_trait_arguments(Trait const& trait, TypeRef type, Substitution& known, Span span);
     void infer_from_bounds(Function const& function, Substitution const& substitution);
 
     /// A type that is not what a function of the library needs.
-    struct Misfit {
+    struct ArgumentMismatch {
         std::string wanted;
         TypeRef found = nullptr;
     };
@@ -52,13 +52,13 @@ private:
     void match_receiver(Function const& function, Substitution const& substitution,
                         TypeRef receiver, Span span);
     /// Infers the `T` of each bound `Iterable[T]`, as far as the collections' types are known.
-    std::optional<Misfit> infer_elements(Function const& function,
-                                         Substitution const& substitution);
+    std::optional<ArgumentMismatch> infer_elements(Function const& function,
+                                                   Substitution const& substitution);
     /// Reports the misfit, and keeps the call's open type parameters from being reported as well.
-    void abandon(Function const& function, Substitution const& substitution, Misfit const& misfit,
-                 Span span);
+    void abandon(Function const& function, Substitution const& substitution,
+                 ArgumentMismatch const& mismatch, Span span);
     /// Checks a text that is given to a method of `String`. A character may stand for it.
-    Expr* text_argument(ast::Expr const* written);
+    Expr* string_argument(ast::Expr const* written);
     /// Returns `fn(A, B) -> R` for `fn((A, B)) -> R` if the tuple has so many parts, and otherwise
     /// the function type itself.
     TypeRef spread_to(TypeRef function, std::size_t parameters);

@@ -85,8 +85,8 @@ void FunctionCalls::infer_from_bounds(Function const& function, Substitution con
 void FunctionCalls::check_bounds(Function const& function, Substitution const& substitution,
                                  Span span)
 {
-    if (std::optional<Misfit> const misfit = infer_elements(function, substitution))
-        return abandon(function, substitution, *misfit, span);
+    if (std::optional<ArgumentMismatch> const mismatch = infer_elements(function, substitution))
+        return abandon(function, substitution, *mismatch, span);
     PendingBounds pending;
     auto add = [&](TypeParameter const& parameter, std::span<TypeRef const> bounds) {
         // The `Item` of a shared method of the library may be any type, such as a map's `(K, V)`.

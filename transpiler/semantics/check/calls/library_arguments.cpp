@@ -22,8 +22,8 @@ void FunctionCalls::match_receiver(Function const& function, Substitution const&
         abandon(function, substitution, {show(wanted), receiver}, span);
 }
 
-std::optional<FunctionCalls::Misfit> FunctionCalls::infer_elements(Function const& function,
-                                                                   Substitution const& substitution)
+std::optional<FunctionCalls::ArgumentMismatch> FunctionCalls::infer_elements(
+    Function const& function, Substitution const& substitution)
 {
     auto const actual = [&](TypeRef type) {
         return resolve(substitute(environment_.types, type, substitution));
@@ -41,24 +41,25 @@ std::optional<FunctionCalls::Misfit> FunctionCalls::infer_elements(Function cons
             continue;
         TypeRef const element = iterable_element(environment_, given);
         if (!element)
-            return Misfit{"a collection", given};
+            return ArgumentMismatch{"a collection", given};
         bool const wants_pairs = wanted->kind == TypeKind::tuple && wanted->open &&
                                  resolve(element)->kind != TypeKind::tuple;
         if (wanted->kind == TypeKind::result && resolve(element)->kind != TypeKind::result)
-            return Misfit{"a collection of results", given};
+            return ArgumentMismatch{"a collection of results", given};
         if (!inference_.unify(wanted, element))
-            return Misfit{"a collection of " + (wants_pairs ? "tuples" : show(wanted)), given};
+            return ArgumentMismatch{"a collection of " + (wants_pairs ? "tuples" : show(wanted)),
+                                    given};
     }
     return std::nullopt;
 }
 
 void FunctionCalls::abandon(Function const& function, Substitution const& substitution,
-                            Misfit const& misfit, Span span)
+                            ArgumentMismatch const& mismatch, Span span)
 {
     Diagnostic problem{Code::S2001, span,
-                       fmt::format("{} needs {}, found {}", quoted(function.name), misfit.wanted,
-                                   show(misfit.found))};
-    if (misfit.found->kind == TypeKind::result && function.name == "flat_map")
+                       fmt::format("{} needs {}, found {}", quoted(function.name), mismatch.wanted,
+                                   show(mismatch.found))};
+    if (mismatch.found->kind == TypeKind::result && function.name == "flat_map")
         problem.suggest("add `.ok()` to leave out the errors");
     report(std::move(problem));
     for (auto const& [parameter, type] : substitution)
@@ -66,7 +67,7 @@ void FunctionCalls::abandon(Function const& function, Substitution const& substi
             inference_.bind(resolve(type), environment_.error_type());
 }
 
-Expr* FunctionCalls::text_argument(ast::Expr const* written)
+Expr* FunctionCalls::string_argument(ast::Expr const* written)
 {
     TypeRef const text = environment_.string();
     Expr* const value = written->kind == ast::ExprKind::char_literal

@@ -111,7 +111,7 @@ Expr* LibraryCalls::minimum_of(Intrinsic which, Expr* left, Expr* right, Span sp
 {
     if (is_error(left) || is_error(right))
         return error_node(span);
-    if (Expr* made = parts_.operators.without_end(left, right, span))
+    if (Expr* made = parts_.operators.diverging_operation(left, right, span))
         return made;
     if (!parts_.operators.make_ordered(left, right))
         return parts_.operators.bad_operands(BinaryOp::less, left, right, span);

@@ -9,7 +9,7 @@
 
 namespace janus::semantics {
 
-void Methods::check_unplaced(CallArguments const& arguments)
+void Methods::check_for_errors_only(CallArguments const& arguments)
 {
     for (ast::Argument const& argument : arguments.written)
         if (argument.value && argument.value->kind != ast::ExprKind::closure)
@@ -34,7 +34,7 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
 {
     TypeRef const type = resolve(receiver->type);
     if (type->kind == TypeKind::error) {
-        check_unplaced(arguments);
+        check_for_errors_only(arguments);
         return error_node(arguments.span);
     }
     if (type->kind == TypeKind::structure) {
@@ -68,13 +68,13 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
     if (type->kind == TypeKind::array && arguments.written.empty() &&
         (name.text == "len" || name.text == "length"))
         return parts_.members.array_length(receiver, arguments.span);
-    if (parts_.members.view_for_change(*receiver, name.text))
+    if (parts_.members.view_if_mutated(*receiver, name.text))
         return call_method(receiver, name, arguments, expected);
     // A number that is still open has the methods of what it becomes by itself.
     std::vector<Function*> methods =
         methods_of(environment_, type->open ? inference_.shown(type) : type, name.text);
     std::erase_if(methods, [](Function const* method) { return method->is_static; });
-    if (!methods.empty() && !is_overruled(*methods.front(), receiver, arguments))
+    if (!methods.empty() && !is_shadowed(*methods.front(), receiver, arguments))
         return call_one_of(methods, receiver, name, arguments, expected);
     if (Expr* made = value_method(receiver, name, arguments))
         return made;
@@ -82,7 +82,7 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
         return made;
     if (Expr* whole = parts_.narrowing.as_declared(receiver); whole != receiver)
         return call_method(whole, name, arguments.on(whole), expected);
-    check_unplaced(arguments);
+    check_for_errors_only(arguments);
     return parts_.members.no_member(receiver, name);
 }
 
@@ -96,7 +96,7 @@ Expr* Methods::call_free_function(Expr* receiver, ast::Name name, CallArguments 
     if (!any_takes(fitting, arguments)) {
         std::vector<Function*> library =
             functions_taking(type, environment_.prelude.find_own(name.text));
-        if (Function* own = type->kind == TypeKind::u8 ? of_number(type, name.text) : nullptr)
+        if (Function* own = type->kind == TypeKind::u8 ? numeric_member(type, name.text) : nullptr)
             library.push_back(own);
         if (any_takes(library, arguments))
             fitting = std::move(library);
@@ -118,7 +118,7 @@ bool Methods::any_takes(std::vector<Function*> const& functions, CallArguments c
     });
 }
 
-Function* Methods::of_number(TypeRef type, std::string_view name) const
+Function* Methods::numeric_member(TypeRef type, std::string_view name) const
 {
     auto const& library = environment_.prelude.functions;
     auto const found = library.find(to_string(type) + "." + std::string(name));
@@ -140,7 +140,7 @@ Expr* Methods::with_expected_error(Expr* result, TypeRef expected)
 
 /// Returns whether the call means something other than the library's method of that name: a
 /// function of the program, or the `take()` of the option that the receiver was narrowed from.
-bool Methods::is_overruled(Function const& method, Expr* receiver, CallArguments const& arguments)
+bool Methods::is_shadowed(Function const& method, Expr* receiver, CallArguments const& arguments)
 {
     if (method.kind == FunctionKind::builtin && method.name == "take" &&
         arguments.written.empty() && parts_.narrowing.as_declared(receiver) != receiver)
@@ -192,7 +192,7 @@ std::vector<Function*> Methods::functions_taking(TypeRef type, Symbol const& sym
         for (TypeParameter const& parameter : candidate->generics)
             unknown[parameter.type->number] = any(candidate->span);
         if (wanted->kind == TypeKind::parameter ||
-            parts_.coercions.could_become(type, substitute(environment_.types, wanted, unknown)))
+            parts_.coercions.is_coercible(type, substitute(environment_.types, wanted, unknown)))
             fitting.push_back(candidate);
     }
     return fitting;

@@ -13,7 +13,7 @@ public:
     using BodyPart::BodyPart;
 
     /// Arguments of a call that cannot be made: their own mistakes are shown too.
-    void check_unplaced(CallArguments const& arguments);
+    void check_for_errors_only(CallArguments const& arguments);
     Expr* call_method(Expr* receiver, ast::Name name, CallArguments const& arguments,
                       TypeRef expected);
     Expr* call_member(ast::Call const& expression, ast::Member const& callee, TypeRef expected,
@@ -27,7 +27,7 @@ public:
                       TypeRef expected);
     /// Returns what the prelude declares for one type of number, such as `f64.NAN` or
     /// `u8.is_ascii`, or null.
-    Function* of_number(TypeRef type, std::string_view name) const;
+    Function* numeric_member(TypeRef type, std::string_view name) const;
     /// Returns whether the number and the names of the arguments suit one of the functions.
     bool any_takes(std::vector<Function*> const& functions, CallArguments const& arguments);
 
@@ -41,7 +41,7 @@ private:
                       CallArguments const& arguments, TypeRef expected);
     std::vector<Function*> functions_taking(TypeRef type, std::string_view name);
     std::vector<Function*> functions_taking(TypeRef type, Symbol const& symbol);
-    bool is_overruled(Function const& method, Expr* receiver, CallArguments const& arguments);
+    bool is_shadowed(Function const& method, Expr* receiver, CallArguments const& arguments);
     Expr* not_dynamic(Function const& method, TypeRef type, ast::Name name);
     Expr* value_method(Expr* receiver, ast::Name name, CallArguments const& arguments);
     Expr* call_optional_member(ast::Member const& callee, CallArguments const& arguments);

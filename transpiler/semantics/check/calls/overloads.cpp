@@ -9,7 +9,7 @@
 namespace janus::semantics {
 
 /// True if nothing known of the type speaks against the bounds.
-bool Overloads::meets(TypeRef type, Type const& wanted)
+bool Overloads::may_satisfy_bounds(TypeRef type, Type const& wanted)
 {
     TypeRef const given = resolve(type);
     if (given->kind == TypeKind::variable || given->kind == TypeKind::error)
@@ -26,22 +26,22 @@ static bool only_by_widening(Function const& function, TypeRef given, TypeRef wa
 }
 
 /// `x.f(…)` chooses among free functions by the type of `x` too.
-int Overloads::fits_receiver(Function const& function, TypeRef given)
+int Overloads::score_receiver(Function const& function, TypeRef given)
 {
     TypeRef const wanted = resolve(function.parameters[0]->type);
     if (wanted->kind == TypeKind::parameter)
-        return wanted->bounds.empty() ? 0 : meets(given, *wanted) ? 2 : -1;
+        return wanted->bounds.empty() ? 0 : may_satisfy_bounds(given, *wanted) ? 2 : -1;
     if (given == wanted)
         return 8;
     if (given->kind == TypeKind::variable && is_numeric(wanted) &&
-        parts_.coercions.could_become(given, wanted))
+        parts_.coercions.is_coercible(given, wanted))
         return wanted->kind == TypeKind::i64   ? 6
                : wanted->kind == TypeKind::i32 ? 5
                : is_integer(wanted)            ? 4
                : wanted->kind == TypeKind::f64 ? 3
                                                : 2;
     bool const generic = !function.generics.empty() && given->kind == wanted->kind;
-    return generic || (parts_.coercions.could_become(given, wanted) &&
+    return generic || (parts_.coercions.is_coercible(given, wanted) &&
                        !only_by_widening(function, given, wanted))
                ? 1
                : -1;
@@ -56,7 +56,7 @@ static bool is_generic_part(TypeRef type)
 
 /// How many parts of a generic parameter's type name what is given: `[T]` takes any list and
 /// `[[T]]`, which says more, any list of lists. -1: it does not take it.
-static int fits_shape(Inference const& inference, TypeRef given, TypeRef wanted)
+static int score_shape(Inference const& inference, TypeRef given, TypeRef wanted)
 {
     if (wanted->kind == TypeKind::parameter || given->kind == TypeKind::error)
         return 0;
@@ -69,7 +69,7 @@ static int fits_shape(Inference const& inference, TypeRef given, TypeRef wanted)
         return -1;
     int parts = 1;
     for (std::size_t at = 0; at < wanted->arguments.size(); ++at) {
-        int const inside = fits_shape(inference, given->arguments[at], wanted->arguments[at]);
+        int const inside = score_shape(inference, given->arguments[at], wanted->arguments[at]);
         if (inside < 0)
             return -1;
         parts += inside;
@@ -78,7 +78,7 @@ static int fits_shape(Inference const& inference, TypeRef given, TypeRef wanted)
 }
 
 /// How well a parameter takes an integer whose type is still open.
-static int fits_integer(TypeRef wanted)
+static int score_integer(TypeRef wanted)
 {
     return !is_numeric(wanted)             ? -1
            : wanted->kind == TypeKind::i64 ? 6
@@ -88,7 +88,7 @@ static int fits_integer(TypeRef wanted)
 }
 
 /// `|x| x`, `.Red` and `null` have no type before the parameter gives them one.
-static bool waits_for_type(ast::Expr const* value)
+static bool needs_expected_type(ast::Expr const* value)
 {
     auto const* call = ast::get_if<ast::Call>(value);
     ast::ExprKind const kind = call ? call->callee->kind : value->kind;
@@ -97,7 +97,7 @@ static bool waits_for_type(ast::Expr const* value)
 }
 
 /// Whether a type can be what such an argument needs.
-static bool gives_type(TypeRef wanted, ast::Expr const* value)
+static bool can_supply_type(TypeRef wanted, ast::Expr const* value)
 {
     while (wanted->kind == TypeKind::option || wanted->kind == TypeKind::result) {
         if (value->kind == ast::ExprKind::null_literal)
@@ -112,41 +112,41 @@ static bool gives_type(TypeRef wanted, ast::Expr const* value)
 }
 
 /// How well a parameter takes a simple argument: -1 not at all; higher is better.
-int Overloads::fits_argument(Function const& function, TypeRef wanted, ast::Expr const* value)
+int Overloads::score_argument(Function const& function, TypeRef wanted, ast::Expr const* value)
 {
-    bool const unknown = waits_for_type(value);
+    bool const unknown = needs_expected_type(value);
     if (wanted->kind == TypeKind::parameter) {
         // A bound that holds beats a parameter without one.
         if (wanted->bounds.empty())
             return 0;
         if (value->kind == ast::ExprKind::closure)
             return -1; // no trait is about functions
-        return unknown || meets(check(value)->type, *wanted) ? 2 : -1;
+        return unknown || may_satisfy_bounds(check(value)->type, *wanted) ? 2 : -1;
     }
     if (auto const* number = ast::get_if<ast::IntLiteral>(value); number && number->suffix.empty())
-        return fits_integer(wanted);
+        return score_integer(wanted);
     if (auto const* number = ast::get_if<ast::FloatLiteral>(value);
         number && number->suffix.empty())
         return !is_float(wanted) ? -1 : wanted->kind == TypeKind::f64 ? 6 : 5;
     if (unknown)
-        return gives_type(wanted, value) ? 0 : -1;
+        return can_supply_type(wanted, value) ? 0 : -1;
     TypeRef const given = inference_.deep(check(value)->type);
     bool const shaped = wanted->kind != TypeKind::dyn && wanted->kind != TypeKind::reference;
     if (shaped && !function.generics.empty() && is_generic_part(wanted))
         return parts_.coercions.slices(given, wanted)
-                   ? fits_shape(inference_, given->arguments[0], wanted->arguments[0])
-                   : std::min(fits_shape(inference_, given, wanted), 7);
+                   ? score_shape(inference_, given->arguments[0], wanted->arguments[0])
+                   : std::min(score_shape(inference_, given, wanted), 7);
     if (given == wanted)
         return 8;
     if (is_numeric(wanted) && inference_.is_variable(given, VariableKind::integer))
-        return fits_integer(wanted);
-    if (!parts_.coercions.could_become(given, wanted) || only_by_widening(function, given, wanted))
+        return score_integer(wanted);
+    if (!parts_.coercions.is_coercible(given, wanted) || only_by_widening(function, given, wanted))
         return -1;
     return given->kind == TypeKind::variable ? 4 : 1;
 }
 
 /// How well a candidate fits by the types of simple arguments: -1 not at all; higher is better.
-int Overloads::fits(Function const& function, CallArguments const& arguments)
+int Overloads::score_candidate(Function const& function, CallArguments const& arguments)
 {
     std::vector<ast::Argument const*> placed;
     if (!parts_.function_calls.place_arguments(function, arguments, placed))
@@ -156,12 +156,12 @@ int Overloads::fits(Function const& function, CallArguments const& arguments)
     std::map<TypeRef, TypeRef> chosen;
     auto const agrees = [&](TypeRef wanted, TypeRef given) {
         TypeRef const earlier = chosen.emplace(wanted, given).first->second;
-        return parts_.coercions.could_become(given, earlier) ||
-               parts_.coercions.could_become(earlier, given);
+        return parts_.coercions.is_coercible(given, earlier) ||
+               parts_.coercions.is_coercible(earlier, given);
     };
     if (arguments.receiver && !function.owner && !function.parameters.empty()) {
         TypeRef const given = resolve(arguments.receiver->type);
-        int const part = fits_receiver(function, given);
+        int const part = score_receiver(function, given);
         if (part < 0)
             return -1;
         chosen.emplace(resolve(function.parameters[0]->type), given);
@@ -175,8 +175,8 @@ int Overloads::fits(Function const& function, CallArguments const& arguments)
         if (function.kind == FunctionKind::builtin && function.owner && wanted->open)
             continue;
         ast::Expr const* value = placed[at]->value;
-        int const part = fits_argument(function, wanted, value);
-        bool const parameter = wanted->kind == TypeKind::parameter && !waits_for_type(value);
+        int const part = score_argument(function, wanted, value);
+        bool const parameter = wanted->kind == TypeKind::parameter && !needs_expected_type(value);
         if (part < 0 || (parameter && !agrees(wanted, resolve(check(value)->type))))
             return -1;
         score += part;
@@ -212,7 +212,7 @@ Function* Overloads::choose(std::vector<Function*> const& overloads, CallArgumen
     int best = -1;
     std::vector<Function*> winners;
     for (Function* candidate : overloads) {
-        int const score = fits(*candidate, arguments);
+        int const score = score_candidate(*candidate, arguments);
         if (score < 0 || score < best)
             continue;
         if (score > best)

@@ -16,10 +16,10 @@ public:
                      std::string_view name);
 
 private:
-    bool meets(TypeRef type, Type const& wanted);
-    int fits_receiver(Function const& function, TypeRef given);
-    int fits_argument(Function const& function, TypeRef wanted, ast::Expr const* value);
-    int fits(Function const& function, CallArguments const& arguments);
+    bool may_satisfy_bounds(TypeRef type, Type const& wanted);
+    int score_receiver(Function const& function, TypeRef given);
+    int score_argument(Function const& function, TypeRef wanted, ast::Expr const* value);
+    int score_candidate(Function const& function, CallArguments const& arguments);
 };
 
 } // namespace janus::semantics

@@ -7,7 +7,7 @@ namespace janus::semantics {
 
 /// The step of a pipeline once more, with the pipe where `f(x)` belongs.
 template <class Around>
-static ast::Expr* around_pipe(Environment& environment, ast::Pipe const& expression)
+static ast::Expr* wrap_pipe(Environment& environment, ast::Pipe const& expression)
 {
     auto* made = environment.make<Around>();
     *made = static_cast<Around const&>(*expression.right);
@@ -23,14 +23,14 @@ Expr* Calls::pipe(ast::Pipe const& expression, TypeRef expected)
     // `x |> f?` and `x |> f catch 0` are about what `f(x)` gives.
     switch (expression.right->kind) {
     case ast::ExprKind::catch_:
-        return check(around_pipe<ast::Catch>(environment_, expression), expected);
+        return check(wrap_pipe<ast::Catch>(environment_, expression), expected);
     case ast::ExprKind::cast:
-        return check(around_pipe<ast::Cast>(environment_, expression), expected);
+        return check(wrap_pipe<ast::Cast>(environment_, expression), expected);
     case ast::ExprKind::try_:
     case ast::ExprKind::propagate:
     case ast::ExprKind::unwrap:
     case ast::ExprKind::await:
-        return check(around_pipe<ast::Wrapped>(environment_, expression), expected);
+        return check(wrap_pipe<ast::Wrapped>(environment_, expression), expected);
     default:
         break;
     }

@@ -65,7 +65,7 @@ Expr* Branches::if_(ast::If const& expression, Want want, TypeRef expected)
     auto learn = [&](bool holds) {
         if (expression.condition.pattern)
             return;
-        parts_.narrowing.learn_null(expression.condition.value, holds);
+        parts_.narrowing.apply_null_tests(expression.condition.value, holds);
         parts_.contexts.learn(expression.condition.value, holds);
     };
     auto forget = [&] {
@@ -102,11 +102,11 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
     made->exhaustive = expression.incomplete;
     bool const on_result =
         std::any_of(expression.arms.begin(), expression.arms.end(),
-                    [](ast::MatchArm const& arm) { return asks_for_result(arm.pattern); });
+                    [](ast::MatchArm const& arm) { return is_result_pattern(arm.pattern); });
     made->value =
         on_result ? parts_.channels.check_fallible(expression.value) : check(expression.value);
     if (std::any_of(expression.arms.begin(), expression.arms.end(),
-                    [](ast::MatchArm const& arm) { return asks_for_option(arm.pattern); }))
+                    [](ast::MatchArm const& arm) { return is_option_pattern(arm.pattern); }))
         made->value = parts_.narrowing.as_declared(made->value);
     std::vector<MatchArm> arms;
     bool const apart = std::any_of(expression.arms.begin(), expression.arms.end(), takes_cancelled);
@@ -114,9 +114,9 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
         MatchArm arm;
         arm.span = syntax.span;
         body_.scopes.push();
-        bool const around = std::exchange(body_.cancelled_apart, apart);
+        bool const around = std::exchange(body_.has_cancelled_arm, apart);
         arm.pattern = parts_.patterns.pattern(syntax.pattern, made->value->type);
-        body_.cancelled_apart = around;
+        body_.has_cancelled_arm = around;
         if (syntax.guard)
             arm.guard = parts_.operators.boolean(syntax.guard);
         TypeRef const hint =

@@ -36,7 +36,7 @@ void Contracts::begin_contracts(Function const& function, std::vector<Stmt*>& be
     }
     for (ast::Contract const& one : syntax->contracts) {
         if (one.ensures)
-            body_.frames.back()->promises.push_back({one.condition, body_.scopes});
+            body_.frames.back()->postconditions.push_back({one.condition, body_.scopes});
         else
             before.push_back(wrap(contract(*one.condition, "requires")));
     }
@@ -59,7 +59,7 @@ void Contracts::prepend(Block& block, std::vector<Stmt*> before)
 
 void Contracts::end_contracts(Block& body)
 {
-    for (Stmt* one : kept_promises(nullptr))
+    for (Stmt* one : postcondition_checks(nullptr))
         append(body, one);
 }
 
@@ -77,30 +77,30 @@ Stmt* Contracts::contract_statement(ast::Call const& call, std::string_view word
             "write `assert(…)` here"));
         return nullptr;
     }
-    body_.frames.back()->promises.push_back({condition, body_.scopes});
+    body_.frames.back()->postconditions.push_back({condition, body_.scopes});
     return nullptr;
 }
 
 /// The `ensures` so far, about `result` (null: the function returns nothing).
-std::vector<Stmt*> Contracts::kept_promises(Local* result)
+std::vector<Stmt*> Contracts::postcondition_checks(Local* result)
 {
     std::vector<Stmt*> made;
-    std::vector<Frame::Promise> const promises = body_.frames.back()->promises;
-    for (Frame::Promise const& promise : promises) {
-        LocalScopes const outer = std::exchange(body_.scopes, promise.scopes);
+    std::vector<Frame::Postcondition> const postconditions = body_.frames.back()->postconditions;
+    for (Frame::Postcondition const& postcondition : postconditions) {
+        LocalScopes const outer = std::exchange(body_.scopes, postcondition.scopes);
         body_.scopes.push();
         if (result)
             body_.scopes.declare(result);
-        made.push_back(wrap(contract(*promise.condition, "ensures")));
+        made.push_back(wrap(contract(*postcondition.condition, "ensures")));
         body_.scopes = outer;
     }
     return made;
 }
 
-Expr* Contracts::promised(Expr* value)
+Expr* Contracts::with_postconditions(Expr* value)
 {
     TypeRef const type = resolve(value->type);
-    if (body_.frames.back()->promises.empty() || type->kind == TypeKind::never ||
+    if (body_.frames.back()->postconditions.empty() || type->kind == TypeKind::never ||
         type->kind == TypeKind::error || type->kind == TypeKind::void_)
         return value;
     bool const fallible = type->kind == TypeKind::result;
@@ -111,7 +111,7 @@ Expr* Contracts::promised(Expr* value)
     body_.locals.push_back(held->local);
     std::vector<Stmt*> statements{held};
     if (!fallible) {
-        for (Stmt* one : kept_promises(held->local))
+        for (Stmt* one : postcondition_checks(held->local))
             statements.push_back(one);
     } else {
         TypeRef const success = type->arguments[0];
@@ -130,7 +130,7 @@ Expr* Contracts::promised(Expr* value)
         ok->elements = list(std::vector<Pattern*>{inner});
         tested->pattern = ok;
         auto* checks = node<Block>(ExprKind::block, span, scalar(TypeKind::void_));
-        checks->statements = list(kept_promises(result));
+        checks->statements = list(postcondition_checks(result));
         tested->then = checks;
         statements.push_back(wrap(tested));
     }
@@ -140,11 +140,11 @@ Expr* Contracts::promised(Expr* value)
     return made;
 }
 
-Expr* Contracts::promised_jump(Expr* jump)
+Expr* Contracts::return_with_postconditions(Expr* jump)
 {
-    if (body_.frames.back()->promises.empty())
+    if (body_.frames.back()->postconditions.empty())
         return jump;
-    std::vector<Stmt*> statements = kept_promises(nullptr);
+    std::vector<Stmt*> statements = postcondition_checks(nullptr);
     statements.push_back(wrap(jump));
     auto* made = node<Block>(ExprKind::block, jump->span, scalar(TypeKind::never));
     made->statements = list(statements);

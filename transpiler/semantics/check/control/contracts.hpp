@@ -21,13 +21,13 @@ public:
     void end_contracts(Block& body);
     Stmt* contract_statement(ast::Call const& call, std::string_view word, Span span);
     /// `value`, once everything promised about it holds. A failure promises nothing.
-    Expr* promised(Expr* value);
+    Expr* with_postconditions(Expr* value);
     /// A `return` without a value, once everything promised holds.
-    Expr* promised_jump(Expr* jump);
+    Expr* return_with_postconditions(Expr* jump);
 
 private:
     Expr* contract(ast::Expr const& condition, std::string_view word);
-    std::vector<Stmt*> kept_promises(Local* result);
+    std::vector<Stmt*> postcondition_checks(Local* result);
 };
 
 } // namespace janus::semantics

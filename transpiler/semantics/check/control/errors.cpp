@@ -39,7 +39,7 @@ Expr* Errors::propagated(Expr* operand, Span span)
     // In an arm or hook an error that escapes crashes the actor.
     if (!made->option && parts_.jumps.errors_escape()) {
         if (frame->nursery)
-            parts_.tasks.note_task_error(*frame->nursery, type);
+            parts_.tasks.record_task_error(*frame->nursery, type);
         return made;
     }
     TypeRef const result = frame && frame->result ? resolve(frame->result) : nullptr;
@@ -52,15 +52,15 @@ Expr* Errors::propagated(Expr* operand, Span span)
                             .suggest("give a default with `??`, or use `if let`"));
         return made;
     }
-    TypeRef const side = parts_.jumps.frame_error_side(true);
-    if (!side)
+    TypeRef const function_error = parts_.jumps.function_error_type(true);
+    if (!function_error)
         return fail(
             Diagnostic{Code::S2001, span, "`?` outside a function returning an error union"}
                 .suggest("handle the error with `catch`, or declare the result as `T ! Error`"));
-    if (!parts_.coercions.error_fits(type->arguments[1], side))
+    if (!parts_.coercions.error_fits(type->arguments[1], function_error))
         return fail(Diagnostic{Code::S2001, span,
                                "error " + show(type->arguments[1]) +
-                                   " does not fit the function's error " + show(side)});
+                                   " does not fit the function's error " + show(function_error)});
     return made;
 }
 

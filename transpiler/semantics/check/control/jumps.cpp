@@ -7,7 +7,7 @@
 
 namespace janus::semantics {
 
-TypeRef Jumps::frame_error_side(bool failing)
+TypeRef Jumps::function_error_type(bool failing)
 {
     if (failing && !body_.frames.empty() && body_.frames.back()->script)
         body_.frames.back()->result =
@@ -67,7 +67,7 @@ Expr* Jumps::jump(ast::Jump const& expression)
     return made;
 }
 
-Expr* Jumps::nothing_returned(Span span, TypeRef declared)
+Expr* Jumps::empty_return_value(Span span, TypeRef declared)
 {
     TypeRef const result = resolve(declared);
     if (result->kind == TypeKind::result && resolve(result->arguments[0])->kind == TypeKind::void_)
@@ -86,21 +86,24 @@ Expr* Jumps::return_(ast::Jump const& expression)
         return fail(Diagnostic{Code::S0005, expression.span, "`return` outside a function"});
     Frame& frame = *body_.frames.back();
     if (frame.infer_result) {
-        made->value = expression.value
-                          ? parts_.contracts.promised(check(expression.value, frame.result))
-                          : nullptr;
+        made->value =
+            expression.value
+                ? parts_.contracts.with_postconditions(check(expression.value, frame.result))
+                : nullptr;
         frame.returns.push_back(made);
         if (!frame.result && made->value && resolve(made->value->type)->kind != TypeKind::never)
             frame.result = made->value->type;
-        return expression.value ? made : parts_.contracts.promised_jump(made);
+        return expression.value ? made : parts_.contracts.return_with_postconditions(made);
     }
     TypeRef const result = resolve(frame.result);
     bool const nothing = result->kind == TypeKind::void_;
     if (!expression.value) {
-        made->value = frame.keeps_going ? node<Integer>(ExprKind::integer, expression.span, result)
-                                        : nothing_returned(expression.span, result);
-        return made->value && is_error(made->value) ? made->value
-                                                    : parts_.contracts.promised_jump(made);
+        made->value = frame.is_message_body
+                          ? node<Integer>(ExprKind::integer, expression.span, result)
+                          : empty_return_value(expression.span, result);
+        return made->value && is_error(made->value)
+                   ? made->value
+                   : parts_.contracts.return_with_postconditions(made);
     }
     if (nothing) {
         Expr* value = check(expression.value);
@@ -122,7 +125,7 @@ Expr* Jumps::return_(ast::Jump const& expression)
         kind == ast::ExprKind::if_ || kind == ast::ExprKind::match || kind == ast::ExprKind::block;
     if (has_branches && parts_.statements.want_of_body(result) == Want::outcome)
         return return_outcome(expression, *made);
-    made->value = parts_.contracts.promised(check_as(expression.value, frame.result));
+    made->value = parts_.contracts.with_postconditions(check_as(expression.value, frame.result));
     return made;
 }
 
@@ -134,10 +137,10 @@ Expr* Jumps::return_outcome(ast::Jump const& expression, Jump& success)
                                                           DroppedValue::Place::statement);
     if (resolve(branches->type)->kind == TypeKind::never)
         return branches;
-    success.value = nothing_returned(expression.span, body_.frames.back()->result);
+    success.value = empty_return_value(expression.span, body_.frames.back()->result);
     auto* made = node<Block>(ExprKind::block, expression.span, scalar(TypeKind::never));
-    made->statements =
-        list(std::vector{wrap(branches), wrap(parts_.contracts.promised_jump(&success))});
+    made->statements = list(
+        std::vector{wrap(branches), wrap(parts_.contracts.return_with_postconditions(&success))});
     return made;
 }
 
@@ -146,15 +149,15 @@ Expr* Jumps::fail_(ast::Jump const& expression)
     auto* made = node<Jump>(ExprKind::return_, expression.span, scalar(TypeKind::never));
     Frame const* frame = body_.frames.empty() ? nullptr : body_.frames.back();
     bool const in_arm = errors_escape();
-    TypeRef const side = frame_error_side(true);
+    TypeRef const function_error = function_error_type(true);
     // `fail Name` adds an ad-hoc error to an open set.
     auto const* word = ast::get_if<ast::NameExpr>(expression.value);
-    bool const open = in_arm || (side && side->kind == TypeKind::open_error);
+    bool const open = in_arm || (function_error && function_error->kind == TypeKind::open_error);
     if (word && open && !find_local(word->name.text) &&
         !body_.context.scope->find(word->name.text)) {
         made->value = parts_.library_calls.open_error(word->name, {}, expression.value->span);
     } else {
-        made->value = check(expression.value, side);
+        made->value = check(expression.value, function_error);
     }
     if (is_error(made->value))
         return made;
@@ -174,16 +177,16 @@ Expr* Jumps::fail_(ast::Jump const& expression)
                     environment_.result(scalar(TypeKind::void_), environment_.open_error()));
         return made;
     }
-    if (!side && frame && frame->closure)
+    if (!function_error && frame && frame->closure)
         return fail(Diagnostic{Code::S2001, expression.span,
                                "`fail` ends the closure, which nobody expects to fail"}
                         .suggest("write a `for` loop, which can leave the function around it"));
-    if (!side)
+    if (!function_error)
         return fail(Diagnostic{Code::S2001, expression.span,
                                "`fail` outside a function returning an error union"}
                         .suggest("declare the result as `T ! " + to_string(type) + "`"));
     // Not coerced to the whole: in `E ! E` that would be a success.
-    made->value = convert(Conversion::fail, coerce(made->value, side), frame->result);
+    made->value = convert(Conversion::fail, coerce(made->value, function_error), frame->result);
     return made;
 }
 

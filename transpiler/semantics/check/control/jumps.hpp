@@ -12,11 +12,11 @@ public:
     /// The error side of the function around, or null if it has none (or it is not known yet).
     /// `failing`: an error is about to leave. From a script it ends the program, as it does from a
     /// `main` that returns `!void`.
-    TypeRef frame_error_side(bool failing = false);
+    TypeRef function_error_type(bool failing = false);
     bool errors_escape() const;
     Expr* jump(ast::Jump const& expression);
     /// The value of a `return` without one: success, if there may be an error.
-    Expr* nothing_returned(Span span, TypeRef declared);
+    Expr* empty_return_value(Span span, TypeRef declared);
     Expr* fail_(ast::Jump const& expression);
 
 private:

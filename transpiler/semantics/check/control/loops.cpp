@@ -16,7 +16,7 @@ Stmt* Statements::while_(ast::While const& syntax)
     if (syntax.condition.value)
         made->condition = parts_.branches.condition(syntax.condition, made->pattern);
     if (syntax.condition.value && !syntax.condition.pattern)
-        parts_.narrowing.learn_null(syntax.condition.value, true);
+        parts_.narrowing.apply_null_tests(syntax.condition.value, true);
     body_.frame_here().loops.push_back({syntax.label.text, made});
     made->body = block(*syntax.body, Want::nothing, nullptr);
     body_.frame_here().loops.pop_back();

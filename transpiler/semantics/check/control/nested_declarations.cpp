@@ -58,7 +58,7 @@ ModuleScope* NestedDeclarations::enter_declarations(std::vector<ast::Stmt const*
     declare_nested(environment_, declarations, inner, hoisted);
     resolve_signatures(environment_, declarations);
     body_.context.scope = &inner;
-    note_default_fields(environment_, declarations);
+    record_default_fields(environment_, declarations);
     check_default_fields(environment_, declarations);
     for (auto const& declared : declarations.functions)
         check_function(environment_, *declared.entity);
@@ -141,7 +141,7 @@ Expr* NestedDeclarations::call(Local* local, CallArguments const& arguments, Spa
     for (ast::Parameter const& parameter : function.parameters)
         names.push_back(parameter.name.text);
     if (auto problem =
-            wrongly_named("`" + std::string(local->name) + "`", names, arguments.written)) {
+            find_naming_error("`" + std::string(local->name) + "`", names, arguments.written)) {
         parts_.calls.check_each(arguments.written);
         return fail(std::move(*problem));
     }

@@ -21,13 +21,13 @@ Expr* Statements::as_statement(ast::Expr const* syntax, Want want, DroppedValue:
 {
     Expr* value = parts_.expressions.value_or_effect(syntax, want, nullptr);
     if (want == Want::outcome)
-        value = pass_on_failure(value);
+        value = propagate_failure(value);
     environment_.dropped_values.push_back({value, place});
     return value;
 }
 
 /// Makes the last expression of a `void ! E` body its result, if it is an error or may be one.
-Expr* Statements::pass_on_failure(Expr* value)
+Expr* Statements::propagate_failure(Expr* value)
 {
     TypeRef const type = resolve(value->type);
     TypeRef const result = resolve(body_.frame_here().result);
@@ -37,7 +37,7 @@ Expr* Statements::pass_on_failure(Expr* value)
     if (may_fail && resolve(type->arguments[0])->kind != TypeKind::void_)
         return parts_.errors.propagated(value, value->span);
     auto* made = node<Jump>(ExprKind::return_, value->span, scalar(TypeKind::never));
-    made->value = parts_.contracts.promised(coerce(value, result));
+    made->value = parts_.contracts.with_postconditions(coerce(value, result));
     return made;
 }
 

@@ -178,15 +178,15 @@ Stmt* Statements::expression_statement(ast::ExprStmt const& syntax, Want want)
         parts_.contexts.learn(syntax.guard.condition, syntax.guard.unless);
     // After `return when x == null`, x is there.
     if (leaves && syntax.guard.condition)
-        parts_.narrowing.learn_null(syntax.guard.condition, syntax.guard.unless);
+        parts_.narrowing.apply_null_tests(syntax.guard.condition, syntax.guard.unless);
     // So it is after `if x == null do return end`.
     if (auto const* test = ast::get_if<ast::If>(syntax.value);
         test && !test->condition.pattern && value->kind == ExprKind::if_) {
         auto const& branches = as<If>(*value);
         if (resolve(branches.then->type)->kind == TypeKind::never)
-            parts_.narrowing.learn_null(test->condition.value, false);
+            parts_.narrowing.apply_null_tests(test->condition.value, false);
         else if (branches.otherwise && resolve(branches.otherwise->type)->kind == TypeKind::never)
-            parts_.narrowing.learn_null(test->condition.value, true);
+            parts_.narrowing.apply_null_tests(test->condition.value, true);
     }
     return made;
 }

@@ -28,7 +28,7 @@ private:
     Expr* assignment_target(ast::Expr const* syntax, Role role);
     bool is_writable(Expr* target);
     bool compound(ast::Assign const& syntax, Assign& made);
-    Expr* pass_on_failure(Expr* value);
+    Expr* propagate_failure(Expr* value);
     Stmt* expression_statement(ast::ExprStmt const& syntax, Want want);
     void drop_if_unused(Let const& binding);
     Stmt* let(ast::Let const& syntax);

@@ -96,7 +96,7 @@ Expr* WithChains::with_step(ast::WithChain const& syntax, std::size_t at, WithSt
 
 /// The error that the chain names has the common type of the failing steps. A value that does not
 /// fit its pattern is `NoMatch`.
-void WithChains::give_failures_a_type(WithState& state, Span span)
+void WithChains::infer_failure_type(WithState& state, Span span)
 {
     TypeRef error = nullptr;
     for (WithState::Written const& one : state.failures) {
@@ -148,7 +148,7 @@ Stmt* WithChains::with_chain(ast::WithChain const& syntax, Want want)
                           "no step of this `with` can fail with an error"});
         inference_.unify(state.failure->type, environment_.option(environment_.open_error()));
     }
-    give_failures_a_type(state, span);
+    infer_failure_type(state, span);
     bool leaves = false;
     if (syntax.otherwise) {
         auto* handled = node<If>(ExprKind::if_, syntax.otherwise->span, scalar(TypeKind::void_));

@@ -16,7 +16,7 @@ private:
     struct WithState;
     Expr* with_failure(WithState& state, Local* error, Span span);
     Expr* with_step(ast::WithChain const& syntax, std::size_t at, WithState& state);
-    void give_failures_a_type(WithState& state, Span span);
+    void infer_failure_type(WithState& state, Span span);
 };
 
 } // namespace janus::semantics

@@ -129,11 +129,11 @@ bool Operators::make_equal(Expr*& left, Expr*& right)
         return right = made, true;
     if (Expr* made = widen_to_open(left, right))
         return left = made, true;
-    if (parts_.coercions.could_become(right_type, left_type) &&
+    if (parts_.coercions.is_coercible(right_type, left_type) &&
         (right_type->kind != TypeKind::result))
         if (Expr* made = parts_.coercions.try_coerce(right, left->type))
             return right = made, true;
-    if (parts_.coercions.could_become(left_type, right_type))
+    if (parts_.coercions.is_coercible(left_type, right_type))
         if (Expr* made = parts_.coercions.try_coerce(left, right->type))
             return left = made, true;
     return false;
@@ -163,7 +163,7 @@ bool Operators::accumulates(Expr const& expression) const
     }
 }
 
-Expr* Operators::without_end(Expr* left, Expr* right, Span span)
+Expr* Operators::diverging_operation(Expr* left, Expr* right, Span span)
 {
     bool const at_once = resolve(left->type)->kind == TypeKind::never;
     if (!at_once && resolve(right->type)->kind != TypeKind::never)

@@ -84,7 +84,7 @@ Expr* Operators::binary(ast::Binary const& expression, TypeRef expected)
     }
     if (is_error(left) || is_error(right))
         return error_node(expression.span);
-    if (Expr* made = without_end(left, right, expression.span))
+    if (Expr* made = diverging_operation(left, right, expression.span))
         return made;
     if (expression.op == ast::BinaryOp::power && expression.left->kind == ast::ExprKind::unary &&
         ast::as<ast::Unary>(*expression.left).op == ast::UnaryOp::minus)
@@ -132,7 +132,7 @@ Expr* Operators::logical(ast::Binary const& expression)
     made->left = boolean(expression.left);
     // `o != null and o.key > 3`
     std::size_t const tested = body_.null_tests.mark();
-    parts_.narrowing.learn_null(expression.left, conjunction);
+    parts_.narrowing.apply_null_tests(expression.left, conjunction);
     made->right = boolean(expression.right);
     body_.null_tests.forget(tested);
     return made;

@@ -33,14 +33,14 @@ TypeRef Cases::variants_of_expected(TypeRef expected) const
     return nullptr;
 }
 
-Expr* Cases::bare_case(TypeRef type, Case const& case_, Span span, bool reply_may_miss)
+Expr* Cases::bare_case(TypeRef type, Case const& case_, Span span, bool reply_is_optional)
 {
     if (type->variants->payload_free) {
         auto* made = node<EnumCase>(ExprKind::enum_case, span, type);
         made->case_ = &case_;
         return made;
     }
-    return case_with_fields(type, case_, {}, span, reply_may_miss);
+    return case_with_fields(type, case_, {}, span, reply_is_optional);
 }
 
 namespace {
@@ -80,7 +80,7 @@ static std::size_t position(Case const& case_, std::string_view name)
 }
 
 Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::FieldInit> fields,
-                              Span span, bool reply_may_miss)
+                              Span span, bool reply_is_optional)
 {
     if (type->variants->payload_free && fields.empty())
         return bare_case(type, case_, span, false);
@@ -88,7 +88,7 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
     std::size_t next = 0;
     bool unknown = false;
     // `ask` fills the slot of the reply, wherever it stands.
-    bool const skips = reply_may_miss && fields.size() < case_.fields.size();
+    bool const skips = reply_is_optional && fields.size() < case_.fields.size();
     for (ast::FieldInit const& field : fields) {
         std::size_t at = next++;
         if (skips && static_cast<int>(at) == case_.reply_field)
@@ -118,7 +118,7 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
     bool only_reply = true;
     for (std::size_t at = 0; at < values.size(); ++at) {
         bool const reply = static_cast<int>(at) == case_.reply_field;
-        if (values[at] || (reply_may_miss && reply))
+        if (values[at] || (reply_is_optional && reply))
             continue;
         names += (names.empty() ? "`" : ", `") + std::string(case_.fields[at].name) + "`";
         wanted +=
@@ -144,7 +144,7 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
 }
 
 Expr* Cases::case_with_arguments(TypeRef type, Case const& case_, CallArguments const& arguments,
-                                 bool reply_may_miss)
+                                 bool reply_is_optional)
 {
     std::vector<ast::FieldInit> fields;
     for (ast::Argument const& argument : arguments.written)
@@ -157,7 +157,7 @@ Expr* Cases::case_with_arguments(TypeRef type, Case const& case_, CallArguments 
                                    (case_.fields.size() == 1 ? "" : "s") + ", " +
                                    std::to_string(fields.size()) + " given"}
                         .at(case_.span, "declared here"));
-    return case_with_fields(type, case_, fields, arguments.span, reply_may_miss);
+    return case_with_fields(type, case_, fields, arguments.span, reply_is_optional);
 }
 
 Expr* Cases::enum_literal(ast::Literal const& literal, TypeRef expected)
@@ -170,7 +170,7 @@ Expr* Cases::enum_literal(ast::Literal const& literal, TypeRef expected)
     }
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     if (wanted && wanted->kind == TypeKind::one_of)
-        return parts_.messages.message_of_several(wanted, &literal, false);
+        return parts_.messages.message_of_protocols(wanted, &literal, false);
     TypeRef const type = variants_of_expected(expected);
     if (!type) {
         Diagnostic problem{

@@ -46,7 +46,7 @@ bool Coercions::slices(TypeRef from, TypeRef to) const
                                        : from->kind == TypeKind::slice && list(to);
 }
 
-bool Coercions::could_become(TypeRef from, TypeRef to)
+bool Coercions::is_coercible(TypeRef from, TypeRef to)
 {
     from = resolve(from);
     to = resolve(to);
@@ -56,14 +56,14 @@ bool Coercions::could_become(TypeRef from, TypeRef to)
         if (inference_.is_variable(from, VariableKind::integer))
             return is_numeric(to) || to->kind == TypeKind::character ||
                    to->kind == TypeKind::variable ||
-                   (to->kind == TypeKind::option && could_become(from, to->arguments[0])) ||
-                   (to->kind == TypeKind::result && could_become(from, to->arguments[0]));
+                   (to->kind == TypeKind::option && is_coercible(from, to->arguments[0])) ||
+                   (to->kind == TypeKind::result && is_coercible(from, to->arguments[0]));
         if (inference_.is_variable(from, VariableKind::floating))
             return is_float(to) ||
                    (to->kind == TypeKind::variable &&
                     !inference_.is_variable(to, VariableKind::integer)) ||
-                   (to->kind == TypeKind::option && could_become(from, to->arguments[0])) ||
-                   (to->kind == TypeKind::result && could_become(from, to->arguments[0]));
+                   (to->kind == TypeKind::option && is_coercible(from, to->arguments[0])) ||
+                   (to->kind == TypeKind::result && is_coercible(from, to->arguments[0]));
         return true;
     }
     if (to->kind == TypeKind::dyn)
@@ -73,25 +73,25 @@ bool Coercions::could_become(TypeRef from, TypeRef to)
                (inference_.is_variable(to, VariableKind::integer) && is_integer(from)) ||
                (inference_.is_variable(to, VariableKind::floating) && is_float(from));
     if (slices(from, to))
-        return could_become(from->arguments[0], to->arguments[0]);
+        return is_coercible(from->arguments[0], to->arguments[0]);
     if (to->kind == TypeKind::option && from->kind != TypeKind::option)
-        return could_become(from, to->arguments[0]);
+        return is_coercible(from, to->arguments[0]);
     if (to->kind == TypeKind::result && from->kind != TypeKind::result)
         return is_error_type(from) ? error_fits(from, to->arguments[1])
-                                   : could_become(from, to->arguments[0]);
+                                   : is_coercible(from, to->arguments[0]);
     if (widens(from, to) || (is_error_type(from) && error_fits(from, to)))
         return true;
     if (from->kind == TypeKind::variants && from->variants->payload_free && is_integer(to))
         return true;
     if (from->kind == TypeKind::one_of && to->kind == TypeKind::variants) // of references to actors
         return std::any_of(from->arguments.begin(), from->arguments.end(),
-                           [&](TypeRef protocol) { return could_become(protocol, to); });
+                           [&](TypeRef protocol) { return is_coercible(protocol, to); });
     if (from->kind != to->kind || from->structure != to->structure ||
         from->variants != to->variants || from->number != to->number ||
         from->arguments.size() != to->arguments.size())
         return false;
     for (std::size_t at = 0; at < from->arguments.size(); ++at)
-        if (!could_become(from->arguments[at], to->arguments[at]))
+        if (!is_coercible(from->arguments[at], to->arguments[at]))
             return false;
     return true;
 }

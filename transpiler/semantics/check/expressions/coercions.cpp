@@ -23,11 +23,11 @@ double value_of(Integer const& literal)
 
 } // namespace
 
-Expr* Coercions::literal_as(Expr* literal, TypeRef numeric)
+Expr* Coercions::literal_as_float(Expr* literal, TypeRef numeric)
 {
     if (literal->kind == ExprKind::block) {
         auto& branch = as<Block>(*literal);
-        Expr* const value = branch.value ? literal_as(branch.value, numeric) : nullptr;
+        Expr* const value = branch.value ? literal_as_float(branch.value, numeric) : nullptr;
         if (value) {
             branch.value = value;
             branch.type = numeric;
@@ -43,7 +43,7 @@ Expr* Coercions::literal_as(Expr* literal, TypeRef numeric)
 
 namespace {
 
-bool gives_value(TypeKind result)
+bool is_plain_value_type(TypeKind result)
 {
     return result != TypeKind::result && result != TypeKind::variable &&
            result != TypeKind::void_ && result != TypeKind::never;
@@ -75,7 +75,7 @@ Expr* Coercions::coerce_handle(Expr* expression, TypeRef from, TypeRef to)
         std::vector<TypeRef> parts{from->arguments.begin(), from->arguments.end()};
         TypeRef const wanted = resolve(to->arguments.back());
         // One that cannot fail serves where one may.
-        if (gives_value(resolve(parts.back())->kind) && wanted->kind == TypeKind::result &&
+        if (is_plain_value_type(resolve(parts.back())->kind) && wanted->kind == TypeKind::result &&
             resolve(wanted->arguments[1])->kind != TypeKind::variable)
             parts.back() = environment_.types.composite(TypeKind::result,
                                                         {parts.back(), wanted->arguments[1]});
@@ -122,7 +122,7 @@ Expr* Coercions::try_coerce(Expr* expression, TypeRef expected)
         return expression;
     bool const floating = is_float(to) || inference_.is_variable(to, VariableKind::floating);
     if (floating && inference_.is_variable(from, VariableKind::integer))
-        return literal_as(expression, to);
+        return literal_as_float(expression, to);
     // `?T` where `??T` is wanted, `T ! A` where `(T ! A) ! B` is.
     bool const union_type = to->kind == TypeKind::option || to->kind == TypeKind::result;
     if (union_type && from->kind == to->kind && resolve(to->arguments[0])->kind == to->kind)
@@ -197,10 +197,10 @@ TypeRef Coercions::common_type(std::vector<Expr*> const& branches)
                    inference_.is_variable(common->arguments[0], VariableKind::any) &&
                    type->kind != TypeKind::option && type->kind != TypeKind::variable) {
             common = environment_.option(type);
-        } else if (!could_become(type, common) && could_become(common, type)) {
+        } else if (!is_coercible(type, common) && is_coercible(common, type)) {
             common = type;
         } else if (common->kind == TypeKind::variable && type->kind != TypeKind::variable &&
-                   could_become(common, type)) {
+                   is_coercible(common, type)) {
             common = type;
         }
     }
@@ -228,11 +228,11 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
         problem.suggest("call it in a closure, and add `.ok()` to turn an error into `null`");
     else if (is_numeric(from) && is_numeric(to))
         problem.suggest("convert it with `as " + to_string(to) + "`");
-    else if (to->kind == TypeKind::unique && could_become(from, to->arguments[0]))
+    else if (to->kind == TypeKind::unique && is_coercible(from, to->arguments[0]))
         problem.suggest("make one with `" + to_string(to) + "(…)`");
-    else if (from->kind == TypeKind::unique && could_become(from->arguments[0], to))
+    else if (from->kind == TypeKind::unique && is_coercible(from->arguments[0], to))
         problem.suggest("take out what is in it with `as " + to_string(to) + "`");
-    else if (!unwrap_help(from).empty() && could_become(from->arguments[0], to))
+    else if (!unwrap_help(from).empty() && is_coercible(from->arguments[0], to))
         problem.suggest(unwrap_help(from));
     else if (to->kind == TypeKind::structure && to->structure == environment_.builtins.string &&
              from->kind != TypeKind::void_)

@@ -16,10 +16,10 @@ public:
     /// A list or array that is viewed, or a slice that is copied.
     bool slices(TypeRef from, TypeRef to) const;
     /// Whether `from` turns into `to` by the coercions, without binding any variable.
-    bool could_become(TypeRef from, TypeRef to);
+    bool is_coercible(TypeRef from, TypeRef to);
     /// The whole number that was written, as a float; also at the end of a branch. Null if it is
     /// none.
-    Expr* literal_as(Expr* literal, TypeRef numeric);
+    Expr* literal_as_float(Expr* literal, TypeRef numeric);
     /// The type stays open because of a mistake that was reported: no report asks for it.
     void poison(TypeRef type);
     /// Null if the expression cannot stand where `expected` is wanted.

@@ -24,7 +24,7 @@ Expr* Defaults::default_of_field(Field const& field, TypeRef owner, Span span)
     for (std::size_t at = 0; at < owner->arguments.size(); ++at)
         where.generics[at].type = owner->arguments[at];
     Expr* value =
-        written_elsewhere(written.value, std::move(where), parts_.members.field_type(owner, field));
+        check_in_context(written.value, std::move(where), parts_.members.field_type(owner, field));
     written.open = false;
     return value;
 }
@@ -36,7 +36,7 @@ Expr* Defaults::default_of_parameter(Function& function, std::size_t at, Substit
         return default_argument(environment_, function, at);
     FunctionSyntax& syntax = environment_.function_syntax[&function];
     ast::Expr const* const written = syntax.syntax->parameters[at].value;
-    if (needs_itself(environment_, syntax, at))
+    if (report_cyclic_default(environment_, syntax, at))
         return error_node(written->span);
     TypeContext where{syntax.scope, function.generics, function.owner};
     where.generics.insert(where.generics.end(), syntax.outer_generics.begin(),
@@ -45,13 +45,13 @@ Expr* Defaults::default_of_parameter(Function& function, std::size_t at, Substit
         parameter.type = substitute(environment_.types, parameter.type, known);
     syntax.begun_defaults.push_back(at);
     Expr* const made =
-        written_elsewhere(written, std::move(where), substitute(environment_.types, type, known));
+        check_in_context(written, std::move(where), substitute(environment_.types, type, known));
     syntax.begun_defaults.pop_back();
     return made;
 }
 
 /// A default value sees what is around the place where it is written.
-Expr* Defaults::written_elsewhere(ast::Expr const* value, TypeContext where, TypeRef type)
+Expr* Defaults::check_in_context(ast::Expr const* value, TypeContext where, TypeRef type)
 {
     TypeContext const around = std::exchange(body_.context, std::move(where));
     LocalScopes const locals = std::exchange(body_.scopes, {});

@@ -17,7 +17,7 @@ public:
     Expr* default_of_parameter(Function& function, std::size_t at, Substitution const& known);
 
 private:
-    Expr* written_elsewhere(ast::Expr const* value, TypeContext where, TypeRef type);
+    Expr* check_in_context(ast::Expr const* value, TypeContext where, TypeRef type);
 };
 
 } // namespace janus::semantics

@@ -27,7 +27,7 @@ Expr* Literals::integer(ast::IntLiteral const& literal, TypeRef expected)
     made->low = literal.low;
     made->high = literal.high;
     made->huge = literal.high >> 63 != 0;
-    return type && is_float(type) ? parts_.coercions.literal_as(made, type) : made;
+    return type && is_float(type) ? parts_.coercions.literal_as_float(made, type) : made;
 }
 
 Expr* Literals::floating(ast::FloatLiteral const& literal, TypeRef expected)

@@ -28,7 +28,7 @@ public:
     Expr* widen_to_open(Expr* narrow, Expr const* open);
     /// `1 + todo()`: what is in front of the operand that does not come back is done, and nothing
     /// else. Null if both come back.
-    Expr* without_end(Expr* left, Expr* right, Span span);
+    Expr* diverging_operation(Expr* left, Expr* right, Span span);
 
 private:
     Expr* coalesce(ast::Binary const& expression, TypeRef expected);

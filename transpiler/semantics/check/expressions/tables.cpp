@@ -49,9 +49,9 @@ Expr* Literals::table(ast::Table const& literal, TypeRef expected)
         }
         key = key ? key : made_key->type;
         entries.push_back(coerce(made_key, key));
-        Expr* made_value = check(entry.value, value);
-        value = value ? value : made_value->type;
-        entries.push_back(coerce(made_value, value));
+        Expr* global_initializer = check(entry.value, value);
+        value = value ? value : global_initializer->type;
+        entries.push_back(coerce(global_initializer, value));
     }
     auto* made =
         node<MapLiteral>(ExprKind::map, literal.span,

@@ -10,9 +10,9 @@ namespace janus::semantics {
 
 Expr* OwnActor::reminder_time(ast::Argument const& argument)
 {
-    constexpr std::int64_t shortest = 1000;
+    constexpr std::int64_t min_reminder_ms = 1000;
     if (std::optional<std::int64_t> const time = literal_milliseconds(argument.value);
-        time && *time < shortest)
+        time && *time < min_reminder_ms)
         report(Diagnostic{Code::S2001, argument.value->span,
                           "a reminder takes at least 1000 milliseconds"}
                    .suggest("use `send_after` for shorter times"));

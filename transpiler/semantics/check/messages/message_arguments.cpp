@@ -70,11 +70,12 @@ TypeRef Messages::protocol_of(TypeRef several, ast::Expr const* message, bool& r
     return found;
 }
 
-Expr* Messages::message_of_several(TypeRef protocol, ast::Expr const* message, bool reply_may_miss)
+Expr* Messages::message_of_protocols(TypeRef protocol, ast::Expr const* message,
+                                     bool reply_is_optional)
 {
     bool reported = false;
     if (TypeRef const found = protocol_of(protocol, message, reported))
-        return message_argument(found, message, reply_may_miss);
+        return message_argument(found, message, reply_is_optional);
     if (reported)
         return error_node(message->span);
     Expr* value = check(message);
@@ -86,11 +87,11 @@ Expr* Messages::message_of_several(TypeRef protocol, ast::Expr const* message, b
 }
 
 /// A message for an actor of this protocol: a case in any spelling, or a whole message value.
-Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, bool reply_may_miss)
+Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, bool reply_is_optional)
 {
     protocol = resolve(protocol);
     if (protocol->kind == TypeKind::one_of)
-        return message_of_several(protocol, message, reply_may_miss);
+        return message_of_protocols(protocol, message, reply_is_optional);
     if (protocol->kind != TypeKind::variants)
         return check_as(message, protocol);
     if (message->kind == ast::ExprKind::enum_literal) {
@@ -99,7 +100,7 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
         if (!case_)
             return parts_.cases.unknown_case(protocol, literal.path[0]);
         return parts_.cases.case_with_fields(protocol, *case_, literal.fields, message->span,
-                                             reply_may_miss);
+                                             reply_is_optional);
     }
     if (message->kind == ast::ExprKind::struct_literal) {
         auto const& literal = ast::as<ast::Literal>(*message);
@@ -110,7 +111,7 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
             !(literal.path.size() == 1 &&
               body_.context.scope->find(literal.path[0].text).is_type()))
             return parts_.cases.case_with_fields(protocol, *case_, literal.fields, message->span,
-                                                 reply_may_miss);
+                                                 reply_is_optional);
     }
     auto const* member = ast::get_if<ast::Member>(message);
     auto const* call = ast::get_if<ast::Call>(message);
@@ -124,17 +125,17 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
     if (member && names_protocol(member->base))
         if (Case const* case_ = parts_.cases.find_case(protocol, member->name.text))
             return parts_.cases.case_with_fields(protocol, *case_, {}, message->span,
-                                                 reply_may_miss);
+                                                 reply_is_optional);
     if (callee && names_protocol(callee->base))
         if (Case const* case_ = parts_.cases.find_case(protocol, callee->name.text))
             return parts_.cases.case_with_arguments(
-                protocol, *case_, {nullptr, call->arguments, message->span}, reply_may_miss);
+                protocol, *case_, {nullptr, call->arguments, message->span}, reply_is_optional);
     if (call && call->callee->kind == ast::ExprKind::enum_literal) {
         auto const& literal = ast::as<ast::Literal>(*call->callee);
         Case const* case_ = parts_.cases.find_case(protocol, literal.path[0].text);
         return case_ ? parts_.cases.case_with_arguments(protocol, *case_,
                                                         {nullptr, call->arguments, message->span},
-                                                        reply_may_miss)
+                                                        reply_is_optional)
                      : parts_.cases.unknown_case(protocol, literal.path[0]);
     }
     // A bare name may be a case, unless something in scope is called so.
@@ -143,7 +144,7 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
         if (Case const* case_ = parts_.cases.find_case(protocol, name->name.text);
             case_ && !body_.context.scope->find(name->name.text))
             return parts_.cases.case_with_fields(protocol, *case_, {}, message->span,
-                                                 reply_may_miss);
+                                                 reply_is_optional);
     return check_as(message, protocol);
 }
 

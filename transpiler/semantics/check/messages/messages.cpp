@@ -41,7 +41,8 @@ Expr* Messages::ask(Expr* target, CallArguments const& arguments)
             timeout = parts_.expressions.check_time(argument.value);
         else if (!argument.name && !message)
             message = &argument;
-        else if (auto problem = wrongly_named("`ask`", {"message", "timeout"}, arguments.written))
+        else if (auto problem =
+                     find_naming_error("`ask`", {"message", "timeout"}, arguments.written))
             return fail(std::move(*problem));
         else
             return fail(
@@ -57,7 +58,7 @@ Expr* Messages::ask(Expr* target, CallArguments const& arguments)
             Diagnostic{Code::S2001, made->span, "`ask` needs to see which case is sent"}.suggest(
                 "write the case in the call: `a.ask(.Case)`"));
     auto& construct = as<ConstructCase>(*made);
-    TypeRef answer = scalar(TypeKind::void_);
+    TypeRef reply_type = scalar(TypeKind::void_);
     int const reply = construct.case_->reply_field;
     if (reply >= 0) {
         if (construct.fields[static_cast<std::size_t>(reply)])
@@ -67,14 +68,14 @@ Expr* Messages::ask(Expr* target, CallArguments const& arguments)
                     std::string(construct.case_->fields[static_cast<std::size_t>(reply)].name) +
                     "` itself"}
                             .suggest("leave it out, or use `send`"));
-        answer =
+        reply_type =
             parts_.members
                 .field_type(made->type, construct.case_->fields[static_cast<std::size_t>(reply)])
                 ->arguments[0];
     }
     TypeRef const error = environment_.types.variants(environment_.builtins.ask_error);
-    return intrinsic(Intrinsic::ask, {target, made, timeout}, environment_.result(answer, error),
-                     arguments.span);
+    return intrinsic(Intrinsic::ask, {target, made, timeout},
+                     environment_.result(reply_type, error), arguments.span);
 }
 
 Expr* Messages::actor_method(Expr* receiver, ast::Name name, CallArguments const& arguments)
@@ -109,7 +110,7 @@ Expr* Messages::reply_method(Expr* receiver, ast::Name name, CallArguments const
     if (name.text != "send" && name.text != "fail" && name.text != "ok")
         return nullptr;
     TypeRef const inner = resolve(receiver->type)->arguments[0];
-    TypeRef const answer = environment_.result(inner, environment_.open_error());
+    TypeRef const reply_type = environment_.result(inner, environment_.open_error());
     std::vector<Expr*> values{receiver};
     if (arguments.written.empty()) {
         if (resolve(inner)->kind == TypeKind::variable)
@@ -123,7 +124,7 @@ Expr* Messages::reply_method(Expr* receiver, ast::Name name, CallArguments const
                                        show(inner)});
         Expr* const nothing = unit(arguments.span);
         values.push_back(convert(
-            Conversion::ok, whole ? convert(Conversion::ok, nothing, given) : nothing, answer));
+            Conversion::ok, whole ? convert(Conversion::ok, nothing, given) : nothing, reply_type));
     } else {
         if (arguments.written.size() != 1 || !arguments.written[0].value)
             return wrong_argument_count("`" + std::string(name.text) + "`", 1,
@@ -134,9 +135,9 @@ Expr* Messages::reply_method(Expr* receiver, ast::Name name, CallArguments const
                                    "`fail` needs an error, found " + show(value->type)});
         // `Reply[T ! E]`: the answer itself may be an error.
         bool const whole = name.text != "fail" && resolve(inner)->kind == TypeKind::result;
-        Expr* coerced = parts_.coercions.try_coerce(value, whole ? inner : answer);
+        Expr* coerced = parts_.coercions.try_coerce(value, whole ? inner : reply_type);
         if (coerced && whole)
-            coerced = convert(Conversion::ok, coerced, answer);
+            coerced = convert(Conversion::ok, coerced, reply_type);
         if (!coerced)
             return parts_.coercions.mismatch(value, inner);
         values.push_back(coerced);

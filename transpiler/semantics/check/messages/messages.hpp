@@ -19,13 +19,13 @@ public:
     /// `whereis("name")`: the place says which protocol is meant, or `whereis[M]("name")` does.
     Expr* whereis(ast::Call const& expression, TypeRef protocol, TypeRef expected);
     /// With several protocols the case's name must occur in one of them only, or be qualified.
-    Expr* message_of_several(TypeRef protocol, ast::Expr const* message, bool reply_may_miss);
+    Expr* message_of_protocols(TypeRef protocol, ast::Expr const* message, bool reply_is_optional);
 
 private:
     Expr* ask(Expr* target, CallArguments const& arguments);
     /// The one of several protocols that has the written case; null if none, or reported.
     TypeRef protocol_of(TypeRef several, ast::Expr const* message, bool& reported);
-    Expr* message_argument(TypeRef protocol, ast::Expr const* message, bool reply_may_miss);
+    Expr* message_argument(TypeRef protocol, ast::Expr const* message, bool reply_is_optional);
 };
 
 } // namespace janus::semantics

@@ -27,7 +27,7 @@ Stmt* Receives::receive(ast::Receive const& syntax, Want want)
     let->value = intrinsic(Intrinsic::receive_message,
                            timeout ? std::vector<Expr*>{timeout} : std::vector<Expr*>{}, received,
                            syntax.span);
-    Expr* handled = timeout ? received_in_time(syntax, let->local, message, want)
+    Expr* handled = timeout ? receive_with_timeout(syntax, let->local, message, want)
                             : received_message(syntax, let->local, message, want);
     body_.scopes.pop();
     auto* made = node<Block>(ExprKind::block, syntax.span, handled->type);
@@ -45,8 +45,8 @@ bool leaves(MatchArm const& arm)
 } // namespace
 
 /// `after N`: what happens if nothing came.
-Expr* Receives::received_in_time(ast::Receive const& syntax, Local* option, TypeRef message,
-                                 Want want)
+Expr* Receives::receive_with_timeout(ast::Receive const& syntax, Local* option, TypeRef message,
+                                     Want want)
 {
     auto const arm = [&](Pattern* pattern, Expr* body) {
         MatchArm made;
@@ -77,7 +77,7 @@ Expr* Receives::received_in_time(ast::Receive const& syntax, Local* option, Type
 namespace {
 
 /// No message of the protocol is left for the arms to miss.
-bool takes_all(std::vector<MatchArm> const& arms, TypeRef protocol)
+bool covers_protocol(std::vector<MatchArm> const& arms, TypeRef protocol)
 {
     std::vector<ArmPattern> rows;
     for (MatchArm const& arm : arms) {
@@ -107,7 +107,7 @@ Expr* Receives::received_message(ast::Receive const& syntax, Local* message, Typ
     std::vector<MatchArm> arms;
     for (ast::ReceiveArm const& arm : syntax.arms)
         arms.push_back(received_arm(arm, type, want));
-    if (takes_all(arms, type)) {
+    if (covers_protocol(arms, type)) {
         made->arms = list(arms);
         if (std::all_of(arms.begin(), arms.end(), leaves))
             made->type = scalar(TypeKind::never);
@@ -144,15 +144,15 @@ bool carries_reply(Pattern const& pattern, TypeRef message)
                        [](Case const& one) { return one.reply_field >= 0; });
 }
 
-void note_cases(Pattern const& pattern, std::unordered_set<Case const*>& cases)
+void collect_cases(Pattern const& pattern, std::unordered_set<Case const*>& cases)
 {
     if (pattern.kind == PatternKind::case_)
         cases.insert(as<CasePattern>(pattern).case_);
     if (pattern.kind == PatternKind::binding && as<BindingPattern>(pattern).inner)
-        note_cases(*as<BindingPattern>(pattern).inner, cases);
+        collect_cases(*as<BindingPattern>(pattern).inner, cases);
     if (pattern.kind == PatternKind::either)
         for (Pattern const* one : as<ManyPattern>(pattern).elements)
-            note_cases(*one, cases);
+            collect_cases(*one, cases);
 }
 
 } // namespace
@@ -163,7 +163,7 @@ MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, TypeRef type, Wan
     made.span = syntax.span;
     body_.scopes.push();
     made.pattern = parts_.patterns.pattern(syntax.pattern, type);
-    note_cases(*made.pattern, environment_.received_inside[body_.actor]);
+    collect_cases(*made.pattern, environment_.received_inside[body_.actor]);
     Local* const outer = body_.acknowledgement;
     Local* own = nullptr;
     bool const numeric = is_integer(type); // has no body_.acknowledgement

@@ -12,7 +12,8 @@ public:
     Stmt* receive(ast::Receive const& syntax, Want want);
 
 private:
-    Expr* received_in_time(ast::Receive const& syntax, Local* option, TypeRef message, Want want);
+    Expr* receive_with_timeout(ast::Receive const& syntax, Local* option, TypeRef message,
+                               Want want);
     Expr* received_message(ast::Receive const& syntax, Local* message, TypeRef type, Want want);
     MatchArm received_arm(ast::ReceiveArm const& syntax, TypeRef type, Want want);
 };

@@ -88,7 +88,8 @@ Expr* SupervisorCalls::start_child(Expr* receiver, CallArguments const& argument
             continue;
         std::vector<Expr*> values = parts_.spawning.constructor_arguments(
             child.actor ? child.actor->parameters : child.supervisor->parameters,
-            arguments.written.subspan(1), described(child), arguments.span, substitution_of(child));
+            arguments.written.subspan(1), describe_child(child), arguments.span,
+            substitution_of(child));
         values.insert(values.begin(), {receiver, id});
         TypeRef reference = nullptr;
         if (child.supervisor)

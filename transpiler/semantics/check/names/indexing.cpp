@@ -38,7 +38,7 @@ Expr* Members::index_of(Expr* base, ast::Index const& expression, TypeRef expect
         parts.low = bounds->low ? check_as(bounds->low, number) : nullptr;
         parts.high = bounds->high ? check_as(bounds->high, number) : nullptr;
         parts.exclusive = bounds->exclusive;
-        return argument.slice_step ? stepped(slice(parts, nullptr), argument.slice_step)
+        return argument.slice_step ? slice_with_step(slice(parts, nullptr), argument.slice_step)
                                    : slice(parts, expected);
     }
     bool const map = is_map(type);
@@ -67,7 +67,7 @@ Expr* Members::index_of(Expr* base, ast::Index const& expression, TypeRef expect
 }
 
 /// `xs[0:6:2]`: every second element of the part.
-Expr* Members::stepped(Expr* part, ast::Expr const* step)
+Expr* Members::slice_with_step(Expr* part, ast::Expr const* step)
 {
     Expr* count = check_as(step, scalar(TypeKind::i64));
     if (is_error(part))
@@ -137,7 +137,7 @@ Expr* Members::elements_of(Expr* array, Function const& method, Span span)
     return convert(Conversion::to_slice, array, environment_.slice(element));
 }
 
-bool Members::view_for_change(Expr& receiver, std::string_view method)
+bool Members::view_if_mutated(Expr& receiver, std::string_view method)
 {
     TypeRef const type = resolve(receiver.type);
     if (receiver.kind != ExprKind::slice || type->structure != environment_.builtins.list ||

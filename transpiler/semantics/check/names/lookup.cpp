@@ -42,7 +42,7 @@ Expr* Lookup::name(ast::NameExpr const& expression, TypeRef expected)
 Expr* Lookup::named_local(Local* local, Span span)
 {
     Expr* made = local_ref(local, span);
-    if (!body_.null_tests.knows(local))
+    if (!body_.null_tests.is_non_null(local))
         return made;
     TypeRef const option = resolve(local->type);
     return call_builtin(builtin_method(*environment_.builtins.option, "unwrap"), {made},

@@ -56,8 +56,9 @@ Expr* Members::member(ast::Member const& expression, TypeRef expected)
             }
             return made;
         }
-        if (Function* constant =
-                is_float(type) ? parts_.methods.of_number(type, expression.name.text) : nullptr)
+        if (Function* constant = is_float(type)
+                                     ? parts_.methods.numeric_member(type, expression.name.text)
+                                     : nullptr)
             return call_builtin(*constant, {}, type, expression.span);
         if (Expr* made = parts_.function_values.function_of_type(type, expression, expected))
             return made;

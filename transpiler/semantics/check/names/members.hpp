@@ -25,12 +25,12 @@ public:
     void as_view(Expr* value);
     /// Makes `list[a..<b]` a view if the method changes it, so that `sort()` changes the list.
     /// Returns whether it has done so.
-    bool view_for_change(Expr& receiver, std::string_view method);
+    bool view_if_mutated(Expr& receiver, std::string_view method);
 
 private:
     Expr* element_of(Expr* base, ast::TupleIndex const& expression);
     Expr* index_of(Expr* base, ast::Index const& expression, TypeRef expected);
-    Expr* stepped(Expr* part, ast::Expr const* step);
+    Expr* slice_with_step(Expr* part, ast::Expr const* step);
     Expr* slice(Slice slice, TypeRef expected);
 };
 

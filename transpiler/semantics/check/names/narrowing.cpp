@@ -27,18 +27,18 @@ ast::NameExpr const* tested_name(ast::Binary const& test)
 
 } // namespace
 
-void Narrowing::learn_null(ast::Expr const* condition, bool holds)
+void Narrowing::apply_null_tests(ast::Expr const* condition, bool holds)
 {
     condition = ast::without_parentheses(condition);
     if (auto const* negation = ast::get_if<ast::Unary>(condition);
         negation && negation->op == ast::UnaryOp::not_)
-        return learn_null(negation->operand, !holds);
+        return apply_null_tests(negation->operand, !holds);
     auto const* test = ast::get_if<ast::Binary>(condition);
     if (!test)
         return;
     if (test->op == (holds ? ast::BinaryOp::and_ : ast::BinaryOp::or_)) {
-        learn_null(test->left, holds);
-        learn_null(test->right, holds);
+        apply_null_tests(test->left, holds);
+        apply_null_tests(test->right, holds);
     }
     if (test->op != (holds ? ast::BinaryOp::not_equal : ast::BinaryOp::equal))
         return;
@@ -46,7 +46,7 @@ void Narrowing::learn_null(ast::Expr const* condition, bool holds)
     Local* local = name ? find_local(name->name.text) : nullptr;
     bool const own = local && !local->reference && local->kind != LocalKind::state;
     if (local && (own || !local->mutable_) && resolve(local->type)->kind == TypeKind::option)
-        body_.null_tests.passed(local);
+        body_.null_tests.record_non_null(local);
 }
 
 Expr* Narrowing::as_declared(Expr* value) const
@@ -81,7 +81,7 @@ void Narrowing::forget_null_test(Expr const& place)
     Local const* local = as<LocalRef>(place).local;
     if (of_outer_function(local))
         body_.null_tests.share(local);
-    body_.null_tests.lost(local, place.span, "it is changed here");
+    body_.null_tests.invalidate(local, place.span, "it is changed here");
 }
 
 void Narrowing::explain_null(Diagnostic& problem, Expr const* value) const
@@ -89,9 +89,9 @@ void Narrowing::explain_null(Diagnostic& problem, Expr const* value) const
     if (value->kind != ExprKind::local || resolve(value->type)->kind != TypeKind::option)
         return;
     Local const* local = as<LocalRef>(*value).local;
-    if (NullTests::Test const* test = body_.null_tests.lost_test(local))
+    if (NullTests::Test const* test = body_.null_tests.invalidated_test(local))
         problem.at(test->span, "`" + std::string(local->name) + "` was tested against null, but " +
-                                   std::string(test->why));
+                                   std::string(test->reason));
     else if (body_.null_tests.shared(local))
         problem.note("`" + std::string(local->name) +
                      "` may be changed by a function that captured it, so testing it does not "

@@ -11,7 +11,7 @@ public:
     using BodyPart::BodyPart;
 
     /// Learns about locals from a condition that holds (or does not).
-    void learn_null(ast::Expr const* condition, bool holds);
+    void apply_null_tests(ast::Expr const* condition, bool holds);
     /// The option itself, where somebody asks for it although it was tested.
     Expr* as_declared(Expr* value) const;
     /// After the place got another value.

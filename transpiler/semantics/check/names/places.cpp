@@ -46,7 +46,8 @@ void Places::require_place(Expr* receiver, ast::Name method, Span span)
         return;
     bool through_list = false;
     if (Local* local = root_local(receiver, through_list)) {
-        changes_local(environment_, *local, changed_self(*local), method.text, receiver->span);
+        record_mutation(environment_, *local, method_owning_self(*local), method.text,
+                        receiver->span);
         return;
     }
     Expr const* const base = &variable_of(*receiver);
@@ -66,7 +67,7 @@ void Places::require_place(Expr* receiver, ast::Name method, Span span)
 }
 
 /// The method being checked, if the local is its `self`.
-Function* Places::changed_self(Local const& local) const
+Function* Places::method_owning_self(Local const& local) const
 {
     for (Frame const* frame : body_.frames)
         if (local.self && frame->function &&
@@ -75,7 +76,7 @@ Function* Places::changed_self(Local const& local) const
     return nullptr;
 }
 
-void Places::note_receiver(Function const& method, Expr* receiver)
+void Places::record_receiver_use(Function const& method, Expr* receiver)
 {
     bool through_list = false;
     Local* const local =
@@ -84,7 +85,7 @@ void Places::note_receiver(Function const& method, Expr* receiver)
             : nullptr;
     if (local)
         environment_.receiver_uses.push_back(
-            {&method, local, changed_self(*local), receiver->span});
+            {&method, local, method_owning_self(*local), receiver->span});
 }
 
 bool Places::check_assignable(Expr* target, Span span)
@@ -94,7 +95,7 @@ bool Places::check_assignable(Expr* target, Span span)
     bool through_list = false;
     if (Local* local = root_local(target, through_list)) {
         local->assigned = true;
-        if (Function* const method = changed_self(*local))
+        if (Function* const method = method_owning_self(*local))
             method->mutates_self = true;
         if (local->mutable_ || through_list)
             return true;

@@ -15,7 +15,7 @@ public:
     Local* root_local(Expr* place, bool& through_list) const;
     /// A method that changes its receiver needs a `var` to change.
     void require_place(Expr* receiver, ast::Name method, Span span);
-    void note_receiver(Function const& method, Expr* receiver);
+    void record_receiver_use(Function const& method, Expr* receiver);
     /// Reports if the place cannot be written; false then.
     bool check_assignable(Expr* target, Span span);
     /// `&mut T` is T, and `reference` is set.
@@ -29,7 +29,7 @@ public:
 
 private:
     bool is_behind_view(Expr const& place) const;
-    Function* changed_self(Local const& local) const;
+    Function* method_owning_self(Local const& local) const;
     Expr* referenced_place(ast::Expr const* written, TypeRef type);
 };
 

@@ -8,20 +8,20 @@
 
 namespace janus::semantics {
 
-bool asks_for_result(ast::Pattern const* pattern)
+bool is_result_pattern(ast::Pattern const* pattern)
 {
     auto const* path = pattern ? ast::get_if<ast::PathPattern>(pattern) : nullptr;
     return path && path->path.size() == 1 &&
            (path->path[0].text == "Ok" || path->path[0].text == "Err");
 }
 
-bool asks_for_option(ast::Pattern const* pattern)
+bool is_option_pattern(ast::Pattern const* pattern)
 {
     if (!pattern)
         return false;
     if (pattern->kind == ast::PatternKind::either) {
         auto const& parts = static_cast<ast::ManyPattern const*>(pattern)->elements;
-        return std::any_of(parts.begin(), parts.end(), asks_for_option);
+        return std::any_of(parts.begin(), parts.end(), is_option_pattern);
     }
     if (pattern->kind == ast::PatternKind::literal)
         return static_cast<ast::LiteralPattern const*>(pattern)->value->kind ==
@@ -32,7 +32,7 @@ bool asks_for_option(ast::Pattern const* pattern)
 }
 
 /// Whether the path in a pattern names the type that is matched; if not, says it.
-bool CasePatterns::is_of(ast::Path path, TypeRef type, std::string_view what)
+bool CasePatterns::check_names_type(ast::Path path, TypeRef type, std::string_view what)
 {
     TypeRef const scrutinee = resolve(type);
     ast::Name const name = path.back();
@@ -52,8 +52,9 @@ bool CasePatterns::is_of(ast::Path path, TypeRef type, std::string_view what)
         return false;
     }
     std::string_view const found = owner.variants ? owner.variants->name : owner.structure->name;
-    parts_.patterns.misfit(name.span, "expected " + std::string(what) + " of " + show(type) +
-                                          ", found one of `" + std::string(found) + "`");
+    parts_.patterns.report_mismatch(name.span, "expected " + std::string(what) + " of " +
+                                                   show(type) + ", found one of `" +
+                                                   std::string(found) + "`");
     return false;
 }
 
@@ -112,7 +113,7 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
     if (scrutinee->kind == TypeKind::variants)
         if (Case const* case_ = parts_.cases.find_case(scrutinee, last.text)) {
             if (syntax.path.size() > 1 &&
-                !is_of(syntax.path.first(syntax.path.size() - 1), type, "a case"))
+                !check_names_type(syntax.path.first(syntax.path.size() - 1), type, "a case"))
                 return path_pattern(syntax, environment_.error_type(), mutable_bindings);
             return case_or_failure(syntax, type, *case_, mutable_bindings);
         }
@@ -138,7 +139,7 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
         return parts_.patterns.wildcard(syntax.span, scrutinee);
     }
     if (scrutinee->kind == TypeKind::structure && syntax.named && !syntax.leading_dot &&
-        !is_of(syntax.path, type, "a value")) {
+        !check_names_type(syntax.path, type, "a value")) {
         bind_names(syntax.fields, mutable_bindings);
         return parts_.patterns.wildcard(syntax.span, environment_.error_type());
     }
@@ -148,7 +149,7 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
         report_no_case(syntax, type);
         return path_pattern(syntax, environment_.error_type(), mutable_bindings);
     }
-    parts_.patterns.misfit(syntax.span, "a pattern for a case cannot match " + show(type));
+    parts_.patterns.report_mismatch(syntax.span, "a pattern for a case cannot match " + show(type));
     return path_pattern(syntax, environment_.error_type(), mutable_bindings); // for the names in it
 }
 
@@ -196,7 +197,7 @@ Pattern* CasePatterns::case_or_failure(ast::PathPattern const& syntax, TypeRef t
 {
     TypeRef const scrutinee = resolve(type);
     Pattern* made = case_pattern(syntax, type, case_, mutable_bindings);
-    if (body_.cancelled_apart || syntax.path.back().text != "error" || syntax.positional ||
+    if (body_.has_cancelled_arm || syntax.path.back().text != "error" || syntax.positional ||
         syntax.named || scrutinee->variants != environment_.builtins.nursery_result)
         return made;
     auto* cancelled = pattern_node<CasePattern>(PatternKind::case_, syntax.span, type);
@@ -244,8 +245,8 @@ Pattern* CasePatterns::wrapper_pattern(ast::PathPattern const& syntax, TypeRef t
     TypeRef const scrutinee = resolve(type);
     bool const option = scrutinee->kind == TypeKind::option;
     if (option != (name == "Some" || name == "None")) {
-        parts_.patterns.misfit(syntax.span,
-                               "`" + std::string(name) + "` cannot match " + show(type));
+        parts_.patterns.report_mismatch(syntax.span,
+                                        "`" + std::string(name) + "` cannot match " + show(type));
         return path_pattern(syntax, environment_.error_type(), mutable_bindings);
     }
     if (name == "None")
@@ -256,7 +257,7 @@ Pattern* CasePatterns::wrapper_pattern(ast::PathPattern const& syntax, TypeRef t
     TypeRef const inner = scrutinee->arguments[name == "Err" ? 1 : 0];
     auto* made = pattern_node<ManyPattern>(kind, syntax.span, type);
     if (syntax.elements.size() > 1) {
-        parts_.patterns.misfit(syntax.span, "`" + std::string(name) + "` holds one value");
+        parts_.patterns.report_mismatch(syntax.span, "`" + std::string(name) + "` holds one value");
         return path_pattern(syntax, environment_.error_type(), mutable_bindings);
     }
     made->elements = list(std::vector<Pattern*>{

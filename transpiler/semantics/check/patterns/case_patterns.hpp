@@ -18,7 +18,7 @@ public:
 
 private:
     struct FieldOwner;
-    bool is_of(ast::Path path, TypeRef type, std::string_view what);
+    bool check_names_type(ast::Path path, TypeRef type, std::string_view what);
     void report_no_case(ast::PathPattern const& syntax, TypeRef type);
     Pattern* error_pattern(ast::PathPattern const& syntax, TypeRef type, bool mutable_bindings);
     Pattern* case_or_failure(ast::PathPattern const& syntax, TypeRef type, Case const& case_,
@@ -34,8 +34,8 @@ private:
 };
 
 /// `Ok(v)`, `Err(e)`.
-bool asks_for_result(ast::Pattern const* pattern);
+bool is_result_pattern(ast::Pattern const* pattern);
 /// `Some(v)`, `None`, `null`.
-bool asks_for_option(ast::Pattern const* pattern);
+bool is_option_pattern(ast::Pattern const* pattern);
 
 } // namespace janus::semantics

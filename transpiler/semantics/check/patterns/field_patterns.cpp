@@ -96,7 +96,7 @@ Pattern* CasePatterns::struct_pattern(ast::List<ast::FieldPattern> fields, TypeR
     TypeRef const owner = resolve(type);
     if (owner->kind != TypeKind::structure || owner->structure->builtin) {
         if (owner->kind != TypeKind::error)
-            parts_.patterns.misfit(span, "a pattern of fields cannot match " + show(type));
+            parts_.patterns.report_mismatch(span, "a pattern of fields cannot match " + show(type));
         bind_names(fields, mutable_bindings);
         return parts_.patterns.wildcard(span, environment_.error_type());
     }

@@ -99,9 +99,9 @@ Pattern* Patterns::compared_with(Expr* constant, TypeRef type)
                       ? constant
                       : parts_.coercions.try_coerce(constant, type);
     if (!made->value)
-        return misfit(span,
-                      fmt::format("expected a pattern of type {}, found a constant of type {}",
-                                  show(type), show(own)));
+        return report_mismatch(
+            span, fmt::format("expected a pattern of type {}, found a constant of type {}",
+                              show(type), show(own)));
     body_.compared.push_back(made->value);
     return made;
 }

@@ -13,7 +13,7 @@ Pattern* Patterns::wildcard(Span span, TypeRef type)
     return pattern_node<Pattern>(PatternKind::wildcard, span, type);
 }
 
-Pattern* Patterns::misfit(Span span, std::string text)
+Pattern* Patterns::report_mismatch(Span span, std::string text)
 {
     report(Diagnostic{Code::S5003, span, std::move(text)});
     return wildcard(span, environment_.error_type());
@@ -130,8 +130,8 @@ Pattern* Patterns::part_of_pattern(ast::Pattern const* syntax, TypeRef type, boo
         TypeRef const among = matched_type(resolve(type));
         if (among->kind == TypeKind::structure || among->kind == TypeKind::variants ||
             among->kind == TypeKind::tuple || among->kind == TypeKind::boolean)
-            return misfit(syntax->span,
-                          "a range is of numbers or characters, not of " + show(among));
+            return report_mismatch(syntax->span,
+                                   "a range is of numbers or characters, not of " + show(among));
         auto* made = pattern_node<LiteralPattern>(PatternKind::range, syntax->span, type);
         made->value = check_as(range.low, type);
         made->high = check_as(range.high, type);
@@ -149,7 +149,7 @@ Pattern* Patterns::part_of_pattern(ast::Pattern const* syntax, TypeRef type, boo
     case Kind::rest:
         if (resolve(type)->kind == TypeKind::error)
             break;
-        return misfit(syntax->span, "`..` stands inside a list, tuple or field pattern");
+        return report_mismatch(syntax->span, "`..` stands inside a list, tuple or field pattern");
     case Kind::bits:
         return bits_pattern(ast::as<ast::BitsPattern>(*syntax), type, mutable_bindings);
     case Kind::error:
@@ -163,7 +163,7 @@ Pattern* Patterns::literal_pattern(ast::LiteralPattern const& syntax, TypeRef ty
     TypeRef const scrutinee = resolve(type);
     if (syntax.value->kind == ast::ExprKind::null_literal) {
         if (scrutinee->kind != TypeKind::option && scrutinee->kind != TypeKind::error)
-            return misfit(syntax.span, show(type) + " is never null");
+            return report_mismatch(syntax.span, show(type) + " is never null");
         return pattern_node<Pattern>(PatternKind::none, syntax.span, type);
     }
     if (scrutinee->kind == TypeKind::option) {
@@ -178,8 +178,8 @@ Pattern* Patterns::literal_pattern(ast::LiteralPattern const& syntax, TypeRef ty
     Expr* value = check(syntax.value, type);
     made->value = parts_.coercions.try_coerce(value, type);
     if (!made->value)
-        return misfit(syntax.span,
-                      "expected a pattern of type " + show(type) + ", found " + show(value->type));
+        return report_mismatch(syntax.span, "expected a pattern of type " + show(type) +
+                                                ", found " + show(value->type));
     return made;
 }
 

@@ -14,7 +14,7 @@ public:
     using BodyPart::BodyPart;
 
     Pattern* wildcard(Span span, TypeRef type);
-    Pattern* misfit(Span span, std::string text);
+    Pattern* report_mismatch(Span span, std::string text);
     Pattern* bind(ast::Name name, TypeRef type, Span span, bool mutable_);
     Pattern* pattern(ast::Pattern const* syntax, TypeRef type, bool mutable_bindings = false);
     /// Checks the pattern of a `let`, a `for` or a parameter, where a name hides a constant.

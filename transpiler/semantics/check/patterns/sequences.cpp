@@ -26,8 +26,8 @@ Pattern* Patterns::many_pattern(ast::ManyPattern const& syntax, TypeRef type, bo
     if (scrutinee->kind != TypeKind::tuple ||
         scrutinee->arguments.size() != syntax.elements.size()) {
         if (scrutinee->kind != TypeKind::error)
-            misfit(syntax.span, "a pattern of " + std::to_string(syntax.elements.size()) +
-                                    " elements cannot match " + show(type));
+            report_mismatch(syntax.span, "a pattern of " + std::to_string(syntax.elements.size()) +
+                                             " elements cannot match " + show(type));
         for (ast::Pattern const* element : syntax.elements)
             pattern(element, environment_.error_type(), mutable_bindings);
         return wildcard(syntax.span, environment_.error_type());
@@ -46,7 +46,7 @@ Pattern* Patterns::list_pattern(ast::ManyPattern const& syntax, TypeRef type, bo
     TypeRef element = parts_.literals.list_element(type);
     if (!element) {
         if (resolve(type)->kind != TypeKind::error)
-            misfit(syntax.span, "a list pattern cannot match " + show(type));
+            report_mismatch(syntax.span, "a list pattern cannot match " + show(type));
         type = element = environment_.error_type();
     }
     auto* made = pattern_node<ListPattern>(PatternKind::list, syntax.span, type);
@@ -71,13 +71,13 @@ Pattern* Patterns::list_pattern(ast::ManyPattern const& syntax, TypeRef type, bo
 
 namespace {
 
-constexpr std::int64_t widest = 64;
+constexpr std::int64_t max_bit_width = 64;
 
 std::int64_t width_of(ast::Expr const& written)
 {
     auto const& literal = ast::as<ast::IntLiteral>(written);
-    bool const large = literal.too_large || literal.high || literal.low > widest;
-    return large ? widest + 1 : static_cast<std::int64_t>(literal.low);
+    bool const large = literal.too_large || literal.high || literal.low > max_bit_width;
+    return large ? max_bit_width + 1 : static_cast<std::int64_t>(literal.low);
 }
 
 } // namespace
@@ -107,7 +107,7 @@ Pattern* Patterns::bits_pattern(ast::BitsPattern const& syntax, TypeRef type, bo
             made->rest = local;
         } else {
             std::int64_t const width = width_of(*part.width);
-            if (width == 0 || width > widest)
+            if (width == 0 || width > max_bit_width)
                 refuse(part.width->span, "a number has 1 to 64 bits");
             total += width;
             parts.push_back({local, width, constant});
@@ -118,7 +118,7 @@ Pattern* Patterns::bits_pattern(ast::BitsPattern const& syntax, TypeRef type, bo
                "these are " + std::to_string(total) + " bits, which is no whole number of bytes");
     TypeRef const scrutinee = resolve(type);
     if (scrutinee != bytes && scrutinee->kind != TypeKind::error)
-        return misfit(syntax.span, "a bit pattern takes `Bytes` apart, not " + show(type));
+        return report_mismatch(syntax.span, "a bit pattern takes `Bytes` apart, not " + show(type));
     made->parts = list(parts);
     return fits ? made : wildcard(syntax.span, environment_.error_type());
 }

@@ -8,7 +8,7 @@ namespace janus::semantics {
 
 namespace {
 
-ast::Expr const* inside_waits(ast::Expr const* expression)
+ast::Expr const* without_await(ast::Expr const* expression)
 {
     while (expression->kind == ast::ExprKind::paren || expression->kind == ast::ExprKind::await)
         expression = static_cast<ast::Wrapped const*>(expression)->operand;
@@ -19,7 +19,7 @@ ast::Expr const* inside_waits(ast::Expr const* expression)
 
 Expr* Channels::check_fallible(ast::Expr const* expression, TypeRef expected)
 {
-    ast::Expr const* const outer = std::exchange(fallible_, inside_waits(expression));
+    ast::Expr const* const outer = std::exchange(fallible_, without_await(expression));
     Expr* made = check(expression, expected);
     fallible_ = outer;
     return made;
@@ -27,8 +27,8 @@ Expr* Channels::check_fallible(ast::Expr const* expression, TypeRef expected)
 
 Expr* Channels::check_matched(ast::Expr const* expression, ast::Pattern const* pattern)
 {
-    Expr* made = asks_for_result(pattern) ? check_fallible(expression) : check(expression);
-    return asks_for_option(pattern) ? parts_.narrowing.as_declared(made) : made;
+    Expr* made = is_result_pattern(pattern) ? check_fallible(expression) : check(expression);
+    return is_option_pattern(pattern) ? parts_.narrowing.as_declared(made) : made;
 }
 
 Call* Channels::channel_call(Expr* expression) const
@@ -59,9 +59,9 @@ Expr* Channels::channel_failure(Span span)
 {
     Expr* const closed = all_closed(span);
     TypeRef const error = closed->type;
-    TypeRef const side = parts_.jumps.frame_error_side();
+    TypeRef const function_error = parts_.jumps.function_error_type();
     bool const escapes = parts_.jumps.errors_escape();
-    if (!escapes && (!side || !parts_.coercions.error_fits(error, side)))
+    if (!escapes && (!function_error || !parts_.coercions.error_fits(error, function_error)))
         return call_builtin(*environment_.prelude.functions.at("channel.closed").front(), {},
                             scalar(TypeKind::never), span);
     auto* made = node<Jump>(ExprKind::return_, span, scalar(TypeKind::never));
@@ -82,8 +82,9 @@ Expr* Channels::unwrap_channel_call(Expr* made, ast::Expr const* syntax, TypeRef
         return made;
     TypeRef const value = resolve(made->type)->arguments[0];
     TypeRef const error = resolve(made->type)->arguments[1];
-    TypeRef const side = parts_.jumps.frame_error_side();
-    if (parts_.jumps.errors_escape() || (side && parts_.coercions.error_fits(error, side))) {
+    TypeRef const function_error = parts_.jumps.function_error_type();
+    if (parts_.jumps.errors_escape() ||
+        (function_error && parts_.coercions.error_fits(error, function_error))) {
         auto* passed = node<Propagate>(ExprKind::propagate, made->span, value);
         passed->operand = made;
         return passed;

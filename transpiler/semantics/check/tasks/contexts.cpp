@@ -29,7 +29,7 @@ ast::Expr const* call_inside(ast::Expr const* expression)
 
 void Contexts::forget(Mark mark)
 {
-    around_.resize(mark.around);
+    enclosing_.resize(mark.around);
     proofs_.resize(mark.proofs);
 }
 
@@ -39,7 +39,7 @@ std::vector<Stmt*> Contexts::enter(Function const& function)
         return {};
     Span const span = function.context->span;
     ast::Expr const* where = where_of(function);
-    around_.push_back(local_ref(function.context, span));
+    enclosing_.push_back(local_ref(function.context, span));
     std::vector<Stmt*> before;
     if (can_report_denial(function)) {
         if (!function.capabilities.empty())
@@ -68,7 +68,7 @@ Let* Contexts::around(ast::Expr const* written)
     held->value = context_value(written);
     held->local = declare("", written->span, held->value->type, false);
     note(*held->local, *held->value);
-    around_.push_back(local_ref(held->local, written->span));
+    enclosing_.push_back(local_ref(held->local, written->span));
     return held;
 }
 
@@ -93,7 +93,7 @@ Let* Contexts::of_nursery(ast::Expr const& written)
 
 Expr* Contexts::tail(ast::WithContext const& syntax, Want want, TypeRef expected)
 {
-    return tail_of(
+    return check_with_context(
         syntax, [&] { return parts_.expressions.value_or_effect(syntax.operand, want, expected); });
 }
 
@@ -102,20 +102,22 @@ Expr* Contexts::spawn(ast::WithContext const& syntax, Expr* nursery, Span span)
     auto const* call = ast::get_if<ast::Call>(call_inside(syntax.operand));
     if (!call)
         return fail(Diagnostic{Code::S2001, span, "only a call takes a context"});
-    return tail_of(syntax, [&] { return parts_.tasks.spawn_call(*call, nursery, span); });
+    return check_with_context(syntax,
+                              [&] { return parts_.tasks.spawn_call(*call, nursery, span); });
 }
 
 /// Checks the operand, one call of which must take the context.
-Expr* Contexts::tail_of(ast::WithContext const& syntax, std::function<Expr*()> const& operand)
+Expr* Contexts::check_with_context(ast::WithContext const& syntax,
+                                   std::function<Expr*()> const& operand)
 {
     need_service(syntax.span, "contexts");
-    tails_.emplace_back(call_inside(syntax.operand)->span, &syntax);
-    std::size_t const used = tails_.size();
+    pending_contexts_.emplace_back(call_inside(syntax.operand)->span, &syntax);
+    std::size_t const used = pending_contexts_.size();
     Expr* made = operand();
-    bool const taken = tails_.size() < used;
+    bool const taken = pending_contexts_.size() < used;
     if (taken)
         return made;
-    tails_.pop_back();
+    pending_contexts_.pop_back();
     return is_error(made) ? made
                           : fail(Diagnostic{Code::S2001, syntax.context->span,
                                             "this call does not take a context"}
@@ -133,7 +135,7 @@ Expr* Contexts::root(Span span)
 }
 
 /// `main`, tests and what actors do are not called by anybody who could give a context.
-bool Contexts::begins_program() const
+bool Contexts::is_entry_point() const
 {
     if (body_.actor || body_.frames.empty())
         return true;
@@ -147,9 +149,9 @@ bool Contexts::begins_program() const
 
 Expr* Contexts::surrounding(Function const& callee, Span call)
 {
-    if (!around_.empty())
-        return local_ref(as<LocalRef>(*around_.back()).local, call);
-    if (begins_program())
+    if (!enclosing_.empty())
+        return local_ref(as<LocalRef>(*enclosing_.back()).local, call);
+    if (is_entry_point())
         return root(call);
     std::string const name = "`" + std::string(callee.name) + "`";
     return fail(
@@ -168,12 +170,12 @@ Expr* Contexts::argument(Function const& callee, Span call)
     auto const same = [&](auto const& entry) {
         return entry.first.begin == call.begin && entry.first.end == call.end;
     };
-    auto const tail = std::find_if(tails_.begin(), tails_.end(), same);
+    auto const tail = std::find_if(pending_contexts_.begin(), pending_contexts_.end(), same);
     Expr* context = nullptr;
     ast::WithContext const* written = nullptr;
-    if (tail != tails_.end()) {
+    if (tail != pending_contexts_.end()) {
         written = tail->second;
-        tails_.erase(tail);
+        pending_contexts_.erase(tail);
         context = context_value(written->context);
     } else {
         context = surrounding(callee, call);

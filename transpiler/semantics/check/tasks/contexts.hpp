@@ -21,7 +21,7 @@ public:
         std::size_t around;
         std::size_t proofs;
     };
-    Mark mark() const { return {around_.size(), proofs_.size()}; }
+    Mark mark() const { return {enclosing_.size(), proofs_.size()}; }
     void forget(Mark mark);
 
     /// A function's own context is what its calls get. Gives back what must run first.
@@ -48,10 +48,10 @@ private:
     void check_foreign(Function const& callee, Span call);
     Expr* context_value(ast::Expr const* written);
     Let* around(ast::Expr const* written);
-    Expr* tail_of(ast::WithContext const& syntax, std::function<Expr*()> const& operand);
+    Expr* check_with_context(ast::WithContext const& syntax, std::function<Expr*()> const& operand);
     Expr* root(Span span);
     Expr* surrounding(Function const& callee, Span call);
-    bool begins_program() const;
+    bool is_entry_point() const;
     CapabilityFacts facts_of(Expr const& context) const;
     Expr* has(Expr* receiver, std::vector<std::string_view> const& capabilities, Span span);
     Expr* capability_list(std::vector<std::string_view> const& capabilities, Span span);
@@ -60,10 +60,11 @@ private:
     bool can_report_denial(Function const& function);
     Stmt* denial(Function const& function, Expr* condition, Span span);
 
-    std::vector<Expr*> around_; // the contexts of calls here, the innermost last
+    std::vector<Expr*> enclosing_; // the contexts of calls here, the innermost last
     std::vector<std::pair<Local const*, std::string_view>> proofs_;
     std::map<Local const*, CapabilityFacts> facts_;
-    std::vector<std::pair<Span, ast::WithContext const*>> tails_; // of calls that are checked now
+    std::vector<std::pair<Span, ast::WithContext const*>>
+        pending_contexts_; // of calls that are checked now
 };
 
 } // namespace janus::semantics

@@ -6,7 +6,7 @@
 
 namespace janus::semantics {
 
-void Tasks::note_task_error(Local const& nursery, TypeRef result)
+void Tasks::record_task_error(Local const& nursery, TypeRef result)
 {
     if (result->kind == TypeKind::result)
         body_.task_errors[&nursery].push_back(resolve(result->arguments[1]));
@@ -84,7 +84,7 @@ Expr* Tasks::nursery(ast::Nursery const& expression, Want want)
         made->type = environment_.types.variants(environment_.builtins.nursery_result);
     } else {
         made->form = NurseryBlock::Form::propagates;
-        made->propagates_as = parts_.jumps.frame_error_side();
+        made->propagates_as = parts_.jumps.function_error_type();
         check_task_errors(*made);
     }
     return made;
@@ -93,21 +93,24 @@ Expr* Tasks::nursery(ast::Nursery const& expression, Want want)
 /// The first failure of a task leaves the function like `?` does.
 void Tasks::check_task_errors(NurseryBlock& made)
 {
-    TypeRef const side = made.propagates_as;
+    TypeRef const function_error = made.propagates_as;
     auto const found = body_.task_errors.find(made.nursery);
-    if (!side || side->kind == TypeKind::open_error || found == body_.task_errors.end())
+    if (!function_error || function_error->kind == TypeKind::open_error ||
+        found == body_.task_errors.end())
         return;
     std::vector<TypeRef> narrower;
     for (TypeRef error : found->second) {
         error = resolve(error);
-        if (error == side || std::find(narrower.begin(), narrower.end(), error) != narrower.end())
+        if (error == function_error ||
+            std::find(narrower.begin(), narrower.end(), error) != narrower.end())
             continue;
-        if (parts_.coercions.error_fits(error, side) && error->kind == TypeKind::variants)
+        if (parts_.coercions.error_fits(error, function_error) && error->kind == TypeKind::variants)
             narrower.push_back(error);
         else
             report(Diagnostic{Code::S2001, made.span,
                               "error " + show(error) +
-                                  " of a task does not fit the function's error " + show(side)}
+                                  " of a task does not fit the function's error " +
+                                  show(function_error)}
                        .suggest("handle it: `nursery do … end catch |e| do … end`"));
     }
     made.narrower = list(narrower);

@@ -22,10 +22,10 @@ Expr* Tasks::await(ast::Wrapped const& expression, Want want)
 
 void Tasks::require_await(Function const& function, Span call)
 {
-    bool const said = std::any_of(body_.awaited.begin(), body_.awaited.end(), [&](Span span) {
+    bool const is_awaited = std::any_of(body_.awaited.begin(), body_.awaited.end(), [&](Span span) {
         return span.begin == call.begin && span.end == call.end;
     });
-    if (!function.async || said)
+    if (!function.async || is_awaited)
         return;
     std::string const name{function.name};
     report(Diagnostic{Code::S0005, call, "missing `await`: `" + name + "` is async"}
@@ -129,7 +129,7 @@ Expr* Tasks::task_of(Expr* closure, Expr* nursery, std::vector<Let*> evaluated, 
     made->nursery = nursery;
     made->closure = closure;
     if (nursery && nursery->kind == ExprKind::local)
-        note_task_error(*as<LocalRef>(*nursery).local, resolve(result));
+        record_task_error(*as<LocalRef>(*nursery).local, resolve(result));
     return made;
 }
 

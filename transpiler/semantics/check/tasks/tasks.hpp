@@ -19,7 +19,7 @@ public:
     /// `spawn f(a, b)`: the arguments are evaluated here, the call is made by the task.
     Expr* spawn_call(ast::Call const& call, Expr* nursery, Span span);
     /// Notes the error type of a task, for a nursery that passes its failure on.
-    void note_task_error(Local const& nursery, TypeRef result);
+    void record_task_error(Local const& nursery, TypeRef result);
     /// `n.spawn(f, a)`, `n.spawn(|| e)`.
     Expr* nursery_spawn(Expr* nursery, CallArguments const& arguments);
     Expr* nursery(ast::Nursery const& expression, Want want);
