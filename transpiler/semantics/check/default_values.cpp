@@ -71,7 +71,7 @@ bool report_cyclic_default(Environment& environment, FunctionSyntax const& synta
     if (std::find(begun.begin(), begun.end(), at) == begun.end())
         return false;
     environment.report(Code::S2002, syntax.syntax->parameters[at].value->span,
-                       "this default value needs itself");
+                       "this default value depends on itself");
     return true;
 }
 

@@ -6,6 +6,7 @@
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <unordered_map>
 #include <unordered_set>
 
@@ -27,7 +28,7 @@ void check_value(Environment& environment, GlobalSyntax const& syntax, Global& g
         global.type = global.type ? global.type : global.initial->type;
     } else if (!written) {
         environment.report(Code::S2002, global.span,
-                           "`" + std::string(global.name) + "` needs a type or a value");
+                           fmt::format("`{}` needs a type or a value", global.name));
         global.type = environment.error_type();
     }
 }
@@ -164,14 +165,15 @@ public:
         if (finder.actor_start)
             environment_.report(
                 Diagnostic{Code::P0010, finder.actor_start->span,
-                           "no actor can be started before `main` runs"}
-                    .at(global.span, "this value is made before that")
-                    .suggest("start it in `main`, and hand it on or `register` it"));
+                           "an actor cannot be started before `main` runs"}
+                    .at(global.span, "this value is initialised before `main`")
+                    .suggest(
+                        "start the actor in `main`, then pass it as an argument or `register` it"));
         if (finder.reply_creation)
             environment_.report(Diagnostic{Code::P0010, finder.reply_creation->span,
-                                           "nobody can wait for a `Reply` before `main` runs"}
-                                    .at(global.span, "this value is made before that")
-                                    .suggest("make it where its answer is waited for"));
+                                           "a `Reply` cannot be created before `main` runs"}
+                                    .at(global.span, "this value is initialised before `main`")
+                                    .suggest("create it in the function that waits for the reply"));
         path_.pop_back();
         positions_.emplace(&global, positions_.size());
     }
@@ -197,10 +199,10 @@ private:
         Global const& first = *cycle.front().global;
         if (!reported_.insert(&first).second)
             return;
-        std::string const name = "`" + std::string(first.name) + "`";
-        Diagnostic problem{Code::S2002, first.span, name + " needs its own value"};
+        Diagnostic problem{Code::S2002, first.span,
+                           fmt::format("the value of `{}` depends on itself", first.name)};
         for (auto dependency = cycle.begin() + 1; dependency != cycle.end(); ++dependency)
-            problem.at(dependency->global->span, "through this one");
+            problem.at(dependency->global->span, "the cycle passes through this value");
         environment_.report(std::move(problem));
     }
 

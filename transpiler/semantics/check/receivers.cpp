@@ -3,6 +3,7 @@
 #include "semantics/check/receivers.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -15,7 +16,7 @@ bool report_immutable(Environment& environment, Local& local, Diagnostic problem
         problem.severity = diagnostics::Severity::warning;
     }
     environment.report(
-        std::move(problem.at(local.span, "`" + std::string(local.name) + "` declared here")));
+        std::move(problem.at(local.span, fmt::format("`{}` declared here", local.name))));
     return allowed;
 }
 
@@ -27,11 +28,11 @@ void record_mutation(Environment& environment, Local& local, Function* caller,
         caller->mutates_self = true;
     if (local.mutable_ || local.name.empty())
         return;
-    report_immutable(environment, local,
-                     Diagnostic{Code::S0004, receiver,
-                                "`" + std::string(method) + "` changes `" +
-                                    std::string(local.name) + "`, which is immutable"}
-                         .suggest("declare it with `var`"));
+    report_immutable(
+        environment, local,
+        Diagnostic{Code::S0004, receiver,
+                   fmt::format("`{}` changes `{}`, which is immutable", method, local.name)}
+            .suggest("declare it with `var`"));
 }
 
 void propagate_receiver_mutations(Environment& environment)

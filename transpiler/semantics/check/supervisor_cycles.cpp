@@ -2,6 +2,7 @@
 #include "semantics/environment/environment.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <unordered_set>
 #include <vector>
 
@@ -38,12 +39,13 @@ private:
     {
         std::string path;
         for (auto at = first; at != open_.end(); ++at)
-            path += "`" + std::string((*at)->name) + "` starts ";
-        std::string const name = "`" + std::string(child.supervisor->name) + "`";
-        environment_.report(Diagnostic{Code::S4003, child.span,
-                                       "supervisor " + name + " would start itself, without end"}
-                                .note(path + name)
-                                .suggest("take the child out, or declare it with `kind: pool`"));
+            path += fmt::format("`{}` starts ", (*at)->name);
+        std::string_view const name = child.supervisor->name;
+        environment_.report(
+            Diagnostic{Code::S4003, child.span,
+                       fmt::format("supervisor `{}` would start itself recursively", name)}
+                .note(fmt::format("{}`{}`", path, name))
+                .suggest("remove the child, or declare it with `kind: pool`"));
     }
 
     Environment& environment_;

@@ -2,9 +2,11 @@
 #include "semantics/advice/option_words.hpp"
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/check/functions.hpp"
+#include "semantics/check/plural.hpp"
 #include "semantics/declare/declarations.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <optional>
 #include <unordered_map>
 
@@ -57,7 +59,7 @@ std::size_t SupervisorReader::choose(ast::Option const& option,
     if (found != words.end())
         return static_cast<std::size_t>(found - words.begin());
     Diagnostic problem{Code::S2001, option.value ? option.value->span : option.span,
-                       "`" + std::string(option.name.text) + "` is " + option_choices(words)};
+                       fmt::format("`{}` must be {}", option.name.text, option_choices(words))};
     suggest_nearest(problem, word, words);
     environment_.report(std::move(problem));
     return 0;
@@ -68,7 +70,7 @@ std::optional<bool> SupervisorReader::flag(ast::Option const& option)
     if (auto const* value = ast::get_if<ast::BoolLiteral>(option.value))
         return value->value;
     environment_.report(Code::S2001, option.value->span,
-                        "`" + std::string(option.name.text) + "` is `true` or `false`");
+                        fmt::format("`{}` must be `true` or `false`", option.name.text));
     return std::nullopt;
 }
 
@@ -77,8 +79,8 @@ bool SupervisorReader::first_time(GivenOptions& given, ast::Option const& option
     auto const [earlier, added] = given.emplace(option.name.text, option.span);
     if (!added)
         environment_.report(Diagnostic{Code::S0008, option.name.span,
-                                       "`" + std::string(option.name.text) + "` is given twice"}
-                                .at(earlier->second, "the first time"));
+                                       fmt::format("`{}` is given twice", option.name.text)}
+                                .at(earlier->second, "first given here"));
     return added;
 }
 
@@ -86,13 +88,13 @@ void SupervisorReader::unknown_option(ast::Option const& option,
                                       std::vector<std::string_view> known)
 {
     Diagnostic problem{Code::P0010, option.name.span,
-                       "there is no option `" + std::string(option.name.text) + "`"};
+                       fmt::format("there is no option `{}`", option.name.text)};
     std::string_view const name = option.name.text;
     bool const of_child = name == "restart" || name == "shutdown" || name == "significant";
     if (of_child && std::find(known.begin(), known.end(), "strategy") != known.end())
-        problem.suggest("it belongs to a child: `child Worker, " + std::string(name) + ": …`");
+        problem.suggest(fmt::format("set this option on a child: `child Worker, {}: …`", name));
     else if (!suggest_nearest(problem, name, known))
-        problem.note("the options are " + option_choices(known));
+        problem.note(fmt::format("the options are {}", option_choices(known)));
     environment_.report(std::move(problem));
 }
 
@@ -107,7 +109,7 @@ void SupervisorReader::child_option(ChildSpec& child, ast::Option const& option)
             child.id = std::string(text->value);
         else
             environment_.report(Code::S2001, option.value->span,
-                                "a child's id is a string literal");
+                                "the id of a child must be a string literal");
     } else if (name == "significant") {
         child.significant = flag(option).value_or(false);
     } else if (name == "restart_on_pledge") {
@@ -135,11 +137,13 @@ void SupervisorReader::type_arguments(ChildSpec& child, ast::Child const& syntax
             syntax.path.empty() ? std::string() : std::string(syntax.path.back().text);
         environment_.report(
             Diagnostic{Code::S2001, syntax.span,
-                       "`" + name + "` takes " + std::to_string(wanted) + " type argument" +
-                           (wanted == 1 ? "" : "s") + ", " +
-                           std::to_string(syntax.generics.size()) + " given"}
-                .suggest(wanted == 0 ? "leave them out"
-                                     : "a child needs them written: `child " + name + "[i64](…)`"));
+                       fmt::format("`{}` takes {}, {} given", name,
+                                   count_with_noun(wanted, "type argument"),
+                                   syntax.generics.size())}
+                .suggest(
+                    wanted == 0
+                        ? "remove the type arguments"
+                        : fmt::format("write the type arguments, as in `child {}[i64](…)`", name)));
     }
     TypeContext const context{&scope_, {}, nullptr};
     TypeReader reader{environment_, context};
@@ -171,10 +175,10 @@ void SupervisorReader::child(ast::Child const& syntax)
             SymbolKind const kind = scope_.find(candidate).kind;
             return kind != SymbolKind::actor && kind != SymbolKind::supervisor;
         });
-        Diagnostic problem{symbol ? Code::S2001 : Code::S0001, name.span,
-                           symbol
-                               ? "`" + std::string(name.text) + "` is no actor, grain or supervisor"
-                               : "undefined actor `" + std::string(name.text) + "`"};
+        Diagnostic problem{
+            symbol ? Code::S2001 : Code::S0001, name.span,
+            symbol ? fmt::format("`{}` is not an actor, a grain or a supervisor", name.text)
+                   : fmt::format("undefined actor `{}`", name.text)};
         suggest_nearest(problem, name.text, names);
         environment_.report(std::move(problem));
         return;
@@ -195,9 +199,9 @@ void SupervisorReader::child(ast::Child const& syntax)
     }
     for (ChildSpec const& earlier : supervisor_.children)
         if (earlier.id == made.id)
-            environment_.report(
-                Diagnostic{Code::S0008, syntax.span, "two children with the id `" + made.id + "`"}
-                    .at(earlier.span, "the other one"));
+            environment_.report(Diagnostic{Code::S0008, syntax.span,
+                                           fmt::format("two children have the id `{}`", made.id)}
+                                    .at(earlier.span, "first used here"));
     supervisor_.children.push_back(std::move(made));
 }
 
@@ -234,8 +238,9 @@ void SupervisorReader::backoff(ast::Option const& option)
     auto const* name = call ? ast::get_if<ast::NameExpr>(call->callee) : nullptr;
     bool const dotted = call && option_word(call->callee) == "exponential";
     if (!call || !(dotted || (name && name->name.text == "exponential"))) {
-        environment_.report(Diagnostic{Code::S2001, option.value->span,
-                                       "`backoff` is `none` or `exponential(base_ms, cap_ms)`"});
+        environment_.report(
+            Diagnostic{Code::S2001, option.value->span,
+                       "`backoff` must be `none` or `exponential(base_ms, cap_ms)`"});
         return;
     }
     for (ast::Argument const& argument : call->arguments) {
@@ -303,7 +308,7 @@ void SupervisorReader::process_arguments(ChildSpec& child, ast::Child const& syn
 {
     if (child.pool)
         environment_.report(
-            Diagnostic{Code::P0010, syntax.span, "a process cannot be the kind of a pool"}.suggest(
+            Diagnostic{Code::P0010, syntax.span, "an `os_process` child cannot be a pool"}.suggest(
                 "declare one child for each process"));
     BodyChecker body = checker();
     TypeRef const text = environment_.string();
@@ -372,8 +377,8 @@ void SupervisorReader::bodies()
 
 std::string describe_child(ChildSpec const& child)
 {
-    return child.actor ? "actor `" + std::string(child.actor->name) + "`"
-                       : "supervisor `" + std::string(child.supervisor->name) + "`";
+    return child.actor ? fmt::format("actor `{}`", child.actor->name)
+                       : fmt::format("supervisor `{}`", child.supervisor->name);
 }
 
 Substitution substitution_of(ChildSpec const& child)

@@ -5,6 +5,7 @@
 #include "semantics/declare/stored_names.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -49,7 +50,7 @@ void ActorState::state(ast::StateField const& syntax)
         type = is_unknown(type) ? environment_.error_type() : type;
     } else if (!type) {
         environment_.report(Code::S2002, name.span,
-                            "`" + std::string(name.text) + "` needs a type or a value");
+                            fmt::format("`{}` needs a type or a value", name.text));
         type = environment_.error_type();
     }
     field.type = type;
@@ -57,9 +58,9 @@ void ActorState::state(ast::StateField const& syntax)
     storage_of(field, syntax, tag);
     for (Local const* earlier : actor_.state_locals)
         if (earlier->name == name.text)
-            environment_.report(Diagnostic{Code::S0008, name.span,
-                                           "`" + std::string(name.text) + "` is declared twice"}
-                                    .at(earlier->span, "first declared here"));
+            environment_.report(
+                Diagnostic{Code::S0008, name.span, fmt::format("`{}` is declared twice", name.text)}
+                    .at(earlier->span, "first declared here"));
     add_state(environment_, actor_, field)->constant = let && let->constant;
 }
 

@@ -28,8 +28,9 @@ void check_actor(Environment& environment, Actor& actor, ast::Actor const& synta
             continue;
         if (handler)
             environment.report(
-                Diagnostic{Code::S0008, member.receive->span, "a second `receive`"}.at(
-                    handler->span, "the first one"));
+                Diagnostic{Code::S0008, member.receive->span, "this actor has a second `receive`"}
+                    .at(handler->span, "the first `receive` is here")
+                    .suggest("move these arms into the first `receive`"));
         else
             Handlers{environment, actor, scope}.receive(*(handler = member.receive));
     }

@@ -3,6 +3,7 @@
 #include "semantics/exhaustiveness/exhaustiveness.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -29,7 +30,7 @@ void Handlers::unreachable(TypeRef protocol)
             continue;
         Diagnostic problem{Code::S5002, arms[at]->head, "this arm is never reached"};
         problem.severity = diagnostics::Severity::warning;
-        environment_.report(problem.note("the arms before it take every message it could take"));
+        environment_.report(problem.note("earlier arms match every message that it could match"));
     }
 }
 
@@ -56,8 +57,8 @@ void Handlers::missing_cases(Variants const& protocol)
                 return std::find(arm.cases.begin(), arm.cases.end(), &case_) != arm.cases.end();
             });
         if (!handled)
-            missing += (missing.empty() ? "`" : ", `") + std::string(protocol.name) + "." +
-                       std::string(case_.name) + "`";
+            missing +=
+                fmt::format("{}`{}.{}`", missing.empty() ? "" : ", ", protocol.name, case_.name);
     }
     // No socket has all kinds of events, so an owner takes those it wants.
     bool const takes_some =
@@ -65,12 +66,13 @@ void Handlers::missing_cases(Variants const& protocol)
     if (missing.empty() || (takes_some && protocol.cpp_name == "janus::NetEvent"))
         return;
     Diagnostic problem{Code::W0006, actor_.span,
-                       "`" + std::string(actor_.name) + "` does not handle " + missing};
+                       fmt::format("`{}` does not handle {}", actor_.name, missing)};
     if (environment_.options.strict_receive)
         problem.severity = diagnostics::Severity::error;
-    environment_.report(
-        problem.note("such a message is a dead letter; who asks gets `AskError.Unhandled`")
-            .at(protocol.span, "declared here"));
+    environment_.report(problem
+                            .note("an unhandled message becomes a dead letter, and an `ask` fails "
+                                  "with `AskError.Unhandled`")
+                            .at(protocol.span, "declared here"));
 }
 
 } // namespace janus::semantics

@@ -3,6 +3,7 @@
 #include "semantics/declare/actor_annotations.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -65,8 +66,10 @@ void Handlers::warn_of_lost_reply(Pattern const& pattern)
     std::string const name(reply.name);
     if (!reply.used && !name.starts_with('_'))
         environment_.report(
-            Diagnostic{Code::W0014, taken->span, "nobody answers with `" + name + "`"}.suggest(
-                "write `" + name + ".send(value)`, or `_` if nobody should"));
+            Diagnostic{Code::W0014, taken->span,
+                       fmt::format("this arm never sends a reply through `{}`", name)}
+                .suggest(fmt::format(
+                    "write `{}.send(value)`, or rename it to `_` if no reply is intended", name)));
 }
 
 void Handlers::arm(ast::ReceiveArm const& syntax)

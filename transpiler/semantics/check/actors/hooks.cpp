@@ -1,8 +1,10 @@
 #include "semantics/check/actors/hooks.hpp"
 
+#include "semantics/check/plural.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/declarations.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -37,15 +39,16 @@ void Hooks::hook(ast::Hook const& syntax)
     if (grain_only && !actor_.grain)
         environment_.report(
             Diagnostic{Code::P0010, syntax.name.span,
-                       "`" + std::string(syntax.name.text) + "` belongs to grains"});
+                       fmt::format("only a grain can have an `{}` hook", syntax.name.text)});
     ast::HookKind const kind =
         syntax.kind == ast::HookKind::init ? ast::HookKind::on_start : syntax.kind;
     for (Hook const& earlier : actor_.hooks)
         if (earlier.kind == kind)
             environment_.report(
                 Diagnostic{Code::S0008, syntax.name.span,
-                           "`" + std::string(syntax.name.text) + "` is declared twice"}
-                    .at(earlier.span, "the other one (`init` is the older name of `on_start`)"));
+                           fmt::format("`{}` is declared twice", syntax.name.text)}
+                    .at(earlier.span,
+                        "first declared here (`init` is the former name of `on_start`)"));
     Hook made;
     made.kind = kind;
     made.span = syntax.name.span;
@@ -55,9 +58,8 @@ void Hooks::hook(ast::Hook const& syntax)
     std::vector<TypeRef> const offered = hook_parameters(kind);
     if (syntax.parameters.size() > offered.size())
         environment_.report(Code::S2001, syntax.name.span,
-                            "`" + std::string(syntax.name.text) + "` gets " +
-                                std::to_string(offered.size()) + " value" +
-                                (offered.size() == 1 ? "" : "s"));
+                            fmt::format("`{}` takes at most {}", syntax.name.text,
+                                        count_with_noun(offered.size(), "parameter")));
     BodyChecker body{environment_, scope_, actor_};
     for (std::size_t at = 0; at < syntax.parameters.size(); ++at) {
         Local* local = environment_.make_local(
@@ -79,24 +81,25 @@ bool Hooks::check_migration(ast::Migrate const& syntax)
         return false;
     };
     if (!actor_.grain)
-        return refuse({Code::P0010, syntax.span, "`migrate` belongs to grains"});
+        return refuse({Code::P0010, syntax.span, "only a grain can have a `migrate` block"});
     if (syntax.from == 0 || syntax.from >= syntax.to)
         return refuse(
-            Diagnostic{Code::S2001, syntax.span, "a migration leads to a later revision"}.suggest(
-                "write `migrate from 1 to 2 do … end`"));
+            Diagnostic{Code::S2001, syntax.span,
+                       "a schema migration must lead from revision 1 or later to a higher revision"}
+                .suggest("write `migrate from 1 to 2 do … end`"));
     if (syntax.to > actor_.options.revision)
         return refuse(
-            Diagnostic{Code::S2001, syntax.span,
-                       "this migration leads to revision " + std::to_string(syntax.to) +
-                           ", but the grain has revision " +
-                           std::to_string(actor_.options.revision)}
-                .suggest("write `@revision(" + std::to_string(syntax.to) + ")` before the grain"));
+            Diagnostic{
+                Code::S2001, syntax.span,
+                fmt::format("this migration leads to revision {}, but the grain has revision {}",
+                            syntax.to, actor_.options.revision)}
+                .suggest(fmt::format("write `@revision({})` before the grain", syntax.to)));
     for (Migration const& earlier : actor_.migrations)
         if (earlier.from == static_cast<std::int64_t>(syntax.from))
-            return refuse(
-                Diagnostic{Code::S0008, syntax.span,
-                           "a second migration from revision " + std::to_string(syntax.from)}
-                    .at(earlier.span, "the first one"));
+            return refuse(Diagnostic{
+                Code::S0008, syntax.span,
+                fmt::format("there is already a migration from revision {}", syntax.from)}
+                              .at(earlier.span, "first declared here"));
     return true;
 }
 

@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -29,10 +30,10 @@ void FinalTypes::check_widening(Convert& made)
     bool const numbers = made.conversion == Conversion::widen && is_integer(from);
     if (numbers && is_integer(made.type) && from != made.type &&
         !parts_.coercions.widens(from, made.type))
-        report(
-            Diagnostic{Code::S2001, made.operand->span,
-                       "expected `" + to_string(made.type) + "`, found `" + to_string(from) + "`"}
-                .suggest("convert it with `as " + to_string(made.type) + "`"));
+        report(Diagnostic{
+            Code::S2001, made.operand->span,
+            fmt::format("expected `{}`, found `{}`", to_string(made.type), to_string(from))}
+                   .suggest(fmt::format("convert it with `as {}`", to_string(made.type))));
 }
 
 static void check_bound(Environment& environment, TypeRef type, TypeRef bound,
@@ -43,8 +44,8 @@ static void check_bound(Environment& environment, TypeRef type, TypeRef bound,
     if (type->kind == TypeKind::parameter && !environment.missed_bounds.emplace(type, bound).second)
         return;
     Diagnostic problem{Code::S2003, span,
-                       "type `" + to_string(type) + "` does not satisfy trait bound `" +
-                           trait_name(bound) + "` required by `" + wanted_by + "`"};
+                       fmt::format("type `{}` does not satisfy trait bound `{}` required by `{}`",
+                                   to_string(type), trait_name(bound), wanted_by)};
     if (std::string help = missing_impl(environment, type, bound->trait); !help.empty())
         problem.suggest(std::move(help));
     environment.report(std::move(problem));
@@ -96,10 +97,12 @@ void FinalTypes::finish()
     for (Expr const* value : body_.compared)
         if (!satisfies(environment_, value->type, environment_.builtins.eq) ||
             value->type->kind == TypeKind::void_)
-            report(Diagnostic{Code::S0005, value->span,
-                              "values of type `" + to_string(value->type) + "` cannot be compared"}
+            report(Diagnostic{
+                Code::S0005, value->span,
+                fmt::format("values of type `{}` cannot be compared", to_string(value->type))}
                        .suggest(value->type->kind == TypeKind::parameter
-                                    ? "say that they can: `[" + to_string(value->type) + ": Eq]`"
+                                    ? fmt::format("add a bound to the type parameter: `[{}: Eq]`",
+                                                  to_string(value->type))
                                     : ""));
     for (Expr* expression : body_.nodes) {
         if (expression->kind == ExprKind::convert)

@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -51,9 +52,8 @@ void FunctionBodies::infer_result_of(Function& function, Frame& frame, Expr& bod
         parts_.contracts.end_contracts(as<Block>(body));
     } else if (common && resolve(common)->kind != TypeKind::error &&
                resolve(common)->kind != TypeKind::void_ && !diverges)
-        report(
-            Diagnostic{Code::S0010, end_keyword_span(syntax.span),
-                       "`" + std::string(function.name) + "` may end without returning a value"});
+        report(Diagnostic{Code::S0010, end_keyword_span(syntax.span),
+                          fmt::format("`{}` may end without returning a value", function.name)});
     body_.closures.push_back(&function);
 }
 
@@ -96,8 +96,8 @@ void FunctionBodies::function_body(Function& function, ast::Block const& syntax)
         } else {
             report(
                 Diagnostic{Code::S0010, end_keyword_span(syntax.span),
-                           "`" + std::string(function.name) + "` may end without returning a value"}
-                    .suggest("its result is " + show(result)));
+                           fmt::format("`{}` may end without returning a value", function.name)}
+                    .suggest(fmt::format("return a value of type {} on every path", show(result))));
         }
     } else if (!diverges) {
         parts_.contracts.end_contracts(as<Block>(*body));

@@ -34,7 +34,7 @@ std::vector<bool> NullTests::enter_closure(Span span)
     for (Test& test : tests_) {
         known.push_back(test.is_valid);
         if (test.is_valid && test.local->mutable_)
-            test = {test.local, false, span, "this function may run when it has changed"};
+            test = {test.local, false, span, "this closure may run after the variable has changed"};
     }
     return known;
 }

@@ -1,9 +1,11 @@
 #include "semantics/check/body/part.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/plural.hpp"
 #include "semantics/environment/profile.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -137,10 +139,9 @@ IntrinsicCall* BodyPart::intrinsic(Intrinsic which, std::vector<Expr*> arguments
 Expr* BodyPart::wrong_argument_count(std::string_view name, std::size_t expected, std::size_t given,
                                      Span span)
 {
-    return fail(Diagnostic{Code::S2001, span,
-                           std::string(name) + " takes " + std::to_string(expected) + " argument" +
-                               (expected == 1 ? "" : "s") + ", " + std::to_string(given) +
-                               " given"});
+    return fail(Diagnostic{
+        Code::S2001, span,
+        fmt::format("{} takes {}, {} given", name, count_with_noun(expected, "argument"), given)});
 }
 
 void BodyPart::need_cluster(Span span, std::string_view feature)

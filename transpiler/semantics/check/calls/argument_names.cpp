@@ -1,6 +1,7 @@
 #include "semantics/check/calls/argument_names.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -11,11 +12,10 @@ std::optional<Diagnostic> find_naming_error(std::string const& callee, Names con
     bool named = false;
     for (ast::Argument const& argument : arguments) {
         std::string_view const name = argument.name.text;
-        std::string const quoted = "`" + std::string(name) + "`";
         if (!argument.name && named)
             return Diagnostic{Code::S2001, argument.value ? argument.value->span : Span{},
-                              "an argument without a name after one with a name"}
-                .suggest("name it too, or put it first");
+                              "a positional argument cannot follow a named argument"}
+                .suggest("name this argument too, or move it before the named arguments");
         if (!argument.name) {
             if (given.size() < parameters.size())
                 given.push_back(parameters[given.size()]);
@@ -24,12 +24,13 @@ std::optional<Diagnostic> find_naming_error(std::string const& callee, Names con
         named = true;
         if (std::find(parameters.begin(), parameters.end(), name) == parameters.end()) {
             Diagnostic problem{Code::S0001, argument.name.span,
-                               callee + " has no parameter " + quoted};
+                               fmt::format("{} has no parameter `{}`", callee, name)};
             suggest_nearest(problem, name, parameters);
             return problem;
         }
         if (std::find(given.begin(), given.end(), name) != given.end())
-            return Diagnostic{Code::S2001, argument.name.span, quoted + " is given twice"};
+            return Diagnostic{Code::S2001, argument.name.span,
+                              fmt::format("`{}` is given twice", name)};
         given.push_back(name);
     }
     return std::nullopt;

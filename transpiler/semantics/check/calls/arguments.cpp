@@ -49,7 +49,7 @@ bool FunctionCalls::place_arguments(Function const& function, CallArguments cons
 /// Says why the written arguments do not go with the parameters.
 Expr* FunctionCalls::report_bad_arguments(Function const& function, CallArguments const& arguments)
 {
-    std::string const name = "`" + std::string(function.name) + "`";
+    std::string const name = quoted(function.name);
     std::size_t const skip = arguments.receiver ? 1 : 0;
     Names names;
     for (std::size_t at = skip; at < function.parameters.size(); ++at)

@@ -2,6 +2,7 @@
 
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -99,8 +100,8 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
                                                false);
     if (symbol.kind == SymbolKind::actor || symbol.kind == SymbolKind::supervisor)
         return fail(Diagnostic{Code::S2001, name.span,
-                               "`" + std::string(name.text) + "` is started, not called"}
-                        .suggest("write `spawn " + std::string(name.text) + "(…)`"));
+                               fmt::format("`{}` cannot be called like a function", name.text)}
+                        .suggest(fmt::format("start it with `spawn {}(…)`", name.text)));
     if (symbol.is_type())
         return call_type(expression, name,
                          parts_.lookup.with_open_arguments(symbol, expression.span), expected);
@@ -148,14 +149,14 @@ Expr* Calls::call_type(ast::Call const& expression, ast::Name name, TypeRef type
         body_.context.scope->poisoned_names.contains(name.text))
         return error_node(expression.span);
     Diagnostic problem{Code::S0002, name.span,
-                       "`" + std::string(name.text) + "` is a type, not a function"};
+                       fmt::format("`{}` is a type, not a function", name.text)};
     if (type == environment_.string())
-        problem.suggest("write `$\"{…}\"` to make text of it");
+        problem.suggest("to convert a value to a string, write `$\"{value}\"`");
     else if (type && type->kind == TypeKind::structure && type->structure->builtin)
-        problem.suggest("make one with `" +
-                        constructor_hint(environment_.prelude, type, name.text) + "`");
+        problem.suggest(fmt::format("create one with `{}`",
+                                    constructor_hint(environment_.prelude, type, name.text)));
     else
-        problem.suggest("construct it with `" + std::string(name.text) + " { … }`");
+        problem.suggest(fmt::format("construct it with `{} {{ … }}`", name.text));
     return fail(std::move(problem));
 }
 
@@ -195,7 +196,8 @@ Expr* Calls::call_value(Expr* callee, CallArguments const& arguments)
         return callee;
     }
     if (type->kind != TypeKind::function)
-        return fail(Diagnostic{Code::S0005, callee->span, show(type) + " is not a function"});
+        return fail(
+            Diagnostic{Code::S0005, callee->span, fmt::format("{} is not a function", show(type))});
     std::size_t const count = type->arguments.size() - 1;
     if (arguments.written.size() != count)
         return wrong_argument_count("this function", count, arguments.written.size(),

@@ -1,8 +1,10 @@
 #include "semantics/check/calls/closures.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/plural.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -58,8 +60,7 @@ std::vector<Stmt*> Closures::closure_parameters(Function& function, ast::Closure
         if (simple && path->path[0].text != "_" &&
             body_.scopes.find_in_innermost(path->path[0].text))
             report(Diagnostic{Code::S0008, path->span,
-                              "parameter `" + std::string(path->path[0].text) +
-                                  "` is declared twice"});
+                              fmt::format("parameter `{}` is declared twice", path->path[0].text)});
         Local* local = simple ? declare(path->path[0].text, path->span, type, false)
                               : declare("", parameter.pattern->span, type, false);
         local->kind = LocalKind::parameter;
@@ -82,9 +83,8 @@ Expr* Closures::closure(ast::Closure const& expression, TypeRef expected)
     std::size_t const count = expression.parameters.size();
     if (shaped && wanted->arguments.size() - 1 != count)
         return fail(Diagnostic{Code::S2001, expression.span,
-                               "expected " + show(wanted) + ", found a function of " +
-                                   std::to_string(count) +
-                                   (count == 1 ? " parameter" : " parameters")});
+                               fmt::format("expected {}, found a function with {}", show(wanted),
+                                           count_with_noun(count, "parameter"))});
     Function& function = environment_.program.functions.emplace_back();
     function.kind = FunctionKind::closure;
     function.span = function.declaration = expression.span;

@@ -5,6 +5,7 @@
 #include "semantics/program/substitute.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -24,9 +25,11 @@ TypeRef FunctionCalls::result_of(Function& function, Span span)
     if (!function.result)
         infer_result(environment_, function);
     if (!function.result) {
-        report(Diagnostic{Code::S2002, span,
-                          "the result of `" + std::string(function.name) +
-                              "` cannot be inferred: it calls itself"}
+        report(Diagnostic{
+            Code::S2002, span,
+            fmt::format(
+                "the result type of `{}` cannot be inferred, because the function calls itself",
+                function.name)}
                    .suggest("write its result type: `-> T`")
                    .at(function.span, "declared here"));
         function.result = environment_.error_type();

@@ -1,9 +1,11 @@
 #include "semantics/check/calls/function_values.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/plural.hpp"
 #include "semantics/program/substitute.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -94,10 +96,11 @@ Expr* FunctionValues::instantiated(ast::Index const& expression)
     for (Function* candidate : *functions)
         if (candidate->generics.size() == written.size())
             return function_reference(*candidate, written, expression.span);
-    return fail(Diagnostic{Code::S2001, expression.span,
-                           "`" + std::string(functions->front()->name) + "` takes " +
-                               std::to_string(functions->front()->generics.size()) +
-                               " type arguments, " + std::to_string(written.size()) + " given"}
+    return fail(Diagnostic{
+        Code::S2001, expression.span,
+        fmt::format("`{}` takes {}, {} given", functions->front()->name,
+                    count_with_noun(functions->front()->generics.size(), "type argument"),
+                    written.size())}
                     .at(functions->front()->span, "declared here"));
 }
 

@@ -2,6 +2,7 @@
 #include "semantics/check/calls/function_calls.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/plural.hpp"
 #include "semantics/program/substitute.hpp"
 
 #include <fmt/format.h>
@@ -15,8 +16,8 @@ Substitution FunctionCalls::instantiate(Function const& function, TypeRef owner,
 {
     if (type_arguments.size() > function.generics.size())
         report({Code::S2001, span,
-                fmt::format("`{}` takes {} type argument{}, {} given", function.name,
-                            function.generics.size(), function.generics.size() == 1 ? "" : "s",
+                fmt::format("`{}` takes {}, {} given", function.name,
+                            count_with_noun(function.generics.size(), "type argument"),
                             type_arguments.size())});
     Substitution substitution;
     std::vector<TypeParameter> const& outer =

@@ -2,6 +2,8 @@
 
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 TypeRef Intrinsics::type_of_null(ast::Expr const* value)
@@ -73,8 +75,7 @@ TypeRef Intrinsics::expected_inside(TypeRef expected, TypeKind kind) const
 Expr* Intrinsics::wrapper_call(ast::Call const& expression, std::string_view name, TypeRef expected)
 {
     if (expression.arguments.size() != 1 || !expression.arguments[0].value)
-        return wrong_argument_count("`" + std::string(name) + "`", 1, expression.arguments.size(),
-                                    expression.span);
+        return wrong_argument_count(quoted(name), 1, expression.arguments.size(), expression.span);
     bool const some = name == "Some";
     TypeRef const wanted = expected_inside(expected, some ? TypeKind::option : TypeKind::result);
     TypeRef const around = body_.frames.empty() || !body_.frames.back()->result
@@ -100,7 +101,7 @@ Expr* Intrinsics::error_wrapper(ast::Call const& expression, TypeRef result)
     Expr* value = check(expression.arguments[0].value, result ? result->arguments[1] : nullptr);
     if (!is_error_type(resolve(value->type)) && !is_error(value))
         return fail(Diagnostic{Code::S2001, value->span,
-                               "`Err` needs an error, found " + show(value->type)});
+                               fmt::format("`Err` needs an error, found {}", show(value->type))});
     return convert(
         Conversion::fail, value,
         environment_.result(result ? result->arguments[0] : any(expression.span), value->type));
@@ -123,8 +124,9 @@ Expr* Intrinsics::grain_call(ast::Call const& expression, std::string_view name)
                                  ? ActorClass{}
                                  : parts_.spawning.named_actor(expression.arguments[0].value);
     if (named.symbol.kind != SymbolKind::actor || !named.symbol.actor->grain)
-        return fail(Diagnostic{Code::S2001, expression.span,
-                               "`" + std::string(name) + "` needs the name of a grain first"});
+        return fail(Diagnostic{
+            Code::S2001, expression.span,
+            fmt::format("the first argument of `{}` must be the name of a grain", name)});
     if (name == "grain")
         return parts_.spawning.grain_reference(named, expression.arguments.subspan(1),
                                                expression.span, false);
@@ -132,7 +134,7 @@ Expr* Intrinsics::grain_call(ast::Call const& expression, std::string_view name)
     TypeRef const text = environment_.types.structure(environment_.builtins.string);
     if (identity.size() != 1 || identity[0]->type != text)
         return fail(Diagnostic{Code::S2001, expression.span,
-                               "`lookup` needs a grain that one `String` identifies"});
+                               "`lookup` needs a grain whose key is a single `String`"});
     Expr* space = check_as(expression.arguments[1].value, text);
     Expr* made = parts_.spawning.grain_reference(named, expression.arguments.subspan(2),
                                                  expression.span, false);
@@ -147,7 +149,7 @@ Expr* Intrinsics::grain_call(ast::Call const& expression, std::string_view name)
 /// `send a, m` and `send_after ms, a, m`.
 Expr* Intrinsics::command_call(ast::Call const& expression, std::string_view name)
 {
-    need_cluster(expression.callee->span, "`" + std::string(name) + "`");
+    need_cluster(expression.callee->span, quoted(name));
     if (name == "send_after") {
         if (expression.arguments.size() != 3)
             return wrong_argument_count("`send_after`", 3, expression.arguments.size(),
@@ -158,8 +160,7 @@ Expr* Intrinsics::command_call(ast::Call const& expression, std::string_view nam
     }
     if (expression.arguments.size() != 2 || !expression.arguments[0].value ||
         !expression.arguments[1].value)
-        return wrong_argument_count("`" + std::string(name) + "`", 2, expression.arguments.size(),
-                                    expression.span);
+        return wrong_argument_count(quoted(name), 2, expression.arguments.size(), expression.span);
     return parts_.messages.send(check(expression.arguments[0].value), expression.arguments[1].value,
                                 expression.span,
                                 name == "send" ? Intrinsic::send : Intrinsic::try_send);

@@ -47,8 +47,8 @@ std::optional<FunctionCalls::ArgumentMismatch> FunctionCalls::infer_elements(
         if (wanted->kind == TypeKind::result && resolve(element)->kind != TypeKind::result)
             return ArgumentMismatch{"a collection of results", given};
         if (!inference_.unify(wanted, element))
-            return ArgumentMismatch{"a collection of " + (wants_pairs ? "tuples" : show(wanted)),
-                                    given};
+            return ArgumentMismatch{
+                fmt::format("a collection of {}", wants_pairs ? "tuples" : show(wanted)), given};
     }
     return std::nullopt;
 }

@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/library.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -45,7 +46,7 @@ Expr* LibraryCalls::library_value(std::string_view library, ast::Name name, Span
 Expr* LibraryCalls::not_in_cluster(ast::Name name)
 {
     std::string const text{name.text};
-    Diagnostic problem{Code::S0002, name.span, "`cluster` has no function `" + text + "`"};
+    Diagnostic problem{Code::S0002, name.span, fmt::format("`cluster` has no function `{}`", text)};
     suggest_nearest(problem, text, {"idle", "run", "tree", "sweep", "nodes", "migrate"});
     return fail(std::move(problem));
 }
@@ -82,7 +83,7 @@ Expr* LibraryCalls::namespace_call(ast::Call const& expression, ast::Expr const*
     bool const idle = name.text == "idle";
     if (cluster && (idle || name.text == "run")) {
         if (!expression.arguments.empty())
-            return wrong_argument_count("`cluster." + std::string(name.text) + "`", 0,
+            return wrong_argument_count(fmt::format("`cluster.{}`", name.text), 0,
                                         expression.arguments.size(), expression.span);
         return intrinsic(idle ? Intrinsic::cluster_idle : Intrinsic::cluster_run, {},
                          scalar(TypeKind::void_), expression.span);
@@ -122,9 +123,8 @@ Expr* LibraryCalls::not_in_library(std::string_view library, ast::Name name, Cod
     for (auto const& [known, overloads] : library_scope(environment_, library).functions)
         names.push_back(known);
     Diagnostic problem{code, name.span,
-                       "`std." + std::string(library) + "` has no " +
-                           (code == Code::S0002 ? "function `" : "`") + std::string(name.text) +
-                           "`"};
+                       fmt::format("`std.{}` has no {} `{}`", library,
+                                   code == Code::S0002 ? "function" : "member", name.text)};
     suggest_nearest(problem, name.text, names);
     return fail(std::move(problem));
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -102,8 +103,8 @@ Expr* LibraryCalls::absolute(Expr* value, Span span)
     if (!is_numeric(type) && !is_any_number(type) &&
         type->structure != environment_.builtins.duration && type->kind != TypeKind::variable &&
         type->kind != TypeKind::error)
-        return fail(
-            Diagnostic{Code::S2001, value->span, "`abs` needs a number, found " + show(type)});
+        return fail(Diagnostic{Code::S2001, value->span,
+                               fmt::format("`abs` needs a number, found {}", show(type))});
     return intrinsic(Intrinsic::abs, {value}, value->type, span);
 }
 

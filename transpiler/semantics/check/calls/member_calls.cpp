@@ -1,6 +1,5 @@
 #include "semantics/check/calls/methods.hpp"
 
-#include "diagnostics/quoted.hpp"
 #include "semantics/advice/candidates.hpp"
 #include "semantics/check/body/parts.hpp"
 
@@ -22,8 +21,8 @@ Expr* Methods::call_optional_member(ast::Member const& callee, CallArguments con
 Expr* Methods::stored_keys(Actor const& grain, ast::Call const& expression, ast::Name name)
 {
     if (!grain.generics.empty())
-        return fail(Diagnostic{Code::S0002, name.span, "a generic grain has no `all`"}.suggest(
-            "keep its keys in another grain"));
+        return fail(Diagnostic{Code::S0002, name.span, "`all` is not available for a generic grain"}
+                        .suggest("keep its keys in another grain"));
     std::vector<TypeRef> parts;
     for (Local const* const parameter : grain.parameters)
         parts.push_back(parameter->type);
@@ -57,20 +56,19 @@ Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expressi
         }
         if (actor.grain && name.text == "all")
             return stored_keys(actor, expression, name);
-        return fail(Diagnostic{Code::S0002, name.span,
-                               "actor `" + std::string(actor.name) + "` has no `" +
-                                   std::string(name.text) + "`"}
-                        .suggest("start one with `spawn " + std::string(actor.name) +
-                                 "(…)` and send it messages"));
+        return fail(
+            Diagnostic{Code::S0002, name.span,
+                       fmt::format("actor `{}` has no function `{}`", actor.name, name.text)}
+                .suggest(fmt::format("start the actor with `spawn {}(…)` and send it messages",
+                                     actor.name)));
     }
     if (name.text == "start" || name.text == "spawn" || name.text == "start_link")
         return parts_.spawning.start_supervisor(*base.supervisor, expression.arguments,
                                                 expression.span);
-    return fail(
-        Diagnostic{Code::S0002, name.span,
-                   "supervisor `" + std::string(base.supervisor->name) + "` has no `" +
-                       std::string(name.text) + "`"}
-            .suggest("start it with `" + std::string(base.supervisor->name) + ".start(…)`"));
+    return fail(Diagnostic{
+        Code::S0002, name.span,
+        fmt::format("supervisor `{}` has no function `{}`", base.supervisor->name, name.text)}
+                    .suggest(fmt::format("start it with `{}.start(…)`", base.supervisor->name)));
 }
 
 Expr* Methods::call_with_type_arguments(ast::Call const& expression, ast::Index const& callee,
@@ -192,14 +190,16 @@ Expr* Methods::no_function_of_type(TypeRef type, ast::Name name)
             of_value = method;
     }
     if (of_value)
-        return fail(Diagnostic{Code::S0002, name.span,
-                               quoted(name.text) + " needs a value of " + show(type)}
-                        .suggest("call it on one: `value." + std::string(name.text) + "(…)`"));
+        return fail(
+            Diagnostic{Code::S0002, name.span,
+                       fmt::format("`{}` is a method and must be called on a value of type {}",
+                                   name.text, show(type))}
+                .suggest(fmt::format("write `value.{}(…)`", name.text)));
     if (type->kind == TypeKind::variants)
         for (Case const& case_ : type->variants->cases)
             names.push_back(case_.name);
     Diagnostic problem{Code::S0002, name.span,
-                       show(type) + " has no function " + quoted(name.text)};
+                       fmt::format("{} has no function `{}`", show(type), name.text)};
     suggest_nearest(problem, name.text, names);
     return fail(std::move(problem));
 }

@@ -5,6 +5,7 @@
 #include "semantics/program/substitute.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -202,8 +203,8 @@ Expr* Methods::not_dynamic(Function const& method, TypeRef type, ast::Name name)
 {
     return fail(
         Diagnostic{Code::S2001, name.span,
-                   "`" + std::string(name.text) + "` cannot be called through " + show(type)}
-            .note("it speaks of `Self`, which nobody knows here")
+                   fmt::format("`{}` cannot be called through {}", name.text, show(type))}
+            .note("it is generic or uses `Self`, and a trait object hides the concrete type")
             .at(method.span, "declared here"));
 }
 

@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <map>
 #include <utility>
 
@@ -192,8 +193,8 @@ static std::string signature_of(Function const& function, std::string_view name)
     for (Local const* parameter : function.parameters) {
         if (parameter->self)
             continue;
-        text += (text.back() == '(' ? "" : ", ") + std::string(parameter->name) + ": " +
-                to_string(parameter->type);
+        text += fmt::format("{}{}: {}", text.back() == '(' ? "" : ", ", parameter->name,
+                            to_string(parameter->type));
     }
     return text + ")";
 }
@@ -223,15 +224,17 @@ Function* Overloads::choose(std::vector<Function*> const& overloads, CallArgumen
     Function*& chosen = environment_.choices[place];
     if (winners.size() == 1)
         return chosen = winners.front();
-    Diagnostic problem{winners.empty() ? Code::S1102 : Code::S1101, arguments.span,
-                       winners.empty() ? "no `" + std::string(name) + "` takes these arguments"
-                                       : "several `" + std::string(name) +
-                                             "` take these arguments equally well"};
+    Diagnostic problem{
+        winners.empty() ? Code::S1102 : Code::S1101, arguments.span,
+        winners.empty()
+            ? fmt::format("no overload of `{}` takes these arguments", name)
+            : fmt::format("this call is ambiguous: several overloads of `{}` take these arguments",
+                          name)};
     for (Function const* candidate : winners.empty() ? overloads : winners) {
         if (candidate->module)
             problem.at(candidate->span, "candidate");
         else
-            problem.note("there is `" + signature_of(*candidate, name) + "`");
+            problem.note(fmt::format("candidate: `{}`", signature_of(*candidate, name)));
     }
     report(std::move(problem));
     return nullptr;

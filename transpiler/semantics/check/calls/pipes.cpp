@@ -65,8 +65,8 @@ Expr* Calls::pipe(ast::Pipe const& expression, TypeRef expected)
                 arguments.back().value = expression.left;
         }
         if (holes > 1)
-            return fail(
-                Diagnostic{Code::P0012, expression.span, "a pipeline step has one hole `__`"});
+            return fail(Diagnostic{Code::P0012, expression.span,
+                                   "a pipeline step can have only one placeholder `__`"});
         if (call->callee->kind == ast::ExprKind::enum_literal && holes == 0) {
             auto const& method = ast::as<ast::Literal>(*call->callee);
             auto* member = environment_.make<ast::Member>();

@@ -2,6 +2,7 @@
 
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -10,7 +11,8 @@ Expr* Intrinsics::displayed(Expr* value)
 {
     TypeRef const type = resolve(value->type);
     if (type->kind == TypeKind::function || type->kind == TypeKind::void_)
-        return fail(Diagnostic{Code::S2001, value->span, show(type) + " has no text"});
+        return fail(Diagnostic{Code::S2001, value->span,
+                               fmt::format("{} cannot be converted to a string", show(type))});
     return value;
 }
 
@@ -77,9 +79,9 @@ Expr* Intrinsics::log_message(ast::Expr const* expression)
 Expr* Intrinsics::log_call(std::string_view level, ast::Call const& expression)
 {
     if (level != "debug" && level != "info" && level != "warn" && level != "error")
-        return fail(
-            Diagnostic{Code::S0002, expression.span, "`log` has no `" + std::string(level) + "`"}
-                .suggest("it has `debug`, `info`, `warn` and `error`"));
+        return fail(Diagnostic{Code::S0002, expression.span,
+                               fmt::format("`log` has no function `{}`", level)}
+                        .suggest("use `debug`, `info`, `warn` or `error`"));
     std::vector<Expr*> arguments;
     for (ast::Argument const& argument : expression.arguments) {
         if (!argument.value)
@@ -94,7 +96,7 @@ Expr* Intrinsics::log_call(std::string_view level, ast::Call const& expression)
         arguments.push_back(displayed(check(argument.value)));
     }
     if (arguments.empty())
-        return wrong_argument_count("`log." + std::string(level) + "`", 1, 0, expression.span);
+        return wrong_argument_count(fmt::format("`log.{}`", level), 1, 0, expression.span);
     auto* made =
         intrinsic(Intrinsic::log, std::move(arguments), scalar(TypeKind::void_), expression.span);
     made->text = level;

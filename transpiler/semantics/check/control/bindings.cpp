@@ -5,6 +5,7 @@
 #include "semantics/declare/array_size.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -37,7 +38,7 @@ bool made_of_lists(Pattern const& pattern)
 
 Diagnostic nothing_to_export(Span span)
 {
-    return {Code::P0010, span, "a binding inside a function is not seen outside"};
+    return {Code::P0010, span, "a binding inside a function cannot be exported"};
 }
 
 Diagnostic nothing_to_bind(Expr const& value, Span span)
@@ -45,11 +46,13 @@ Diagnostic nothing_to_bind(Expr const& value, Span span)
     Diagnostic problem{Code::S2001, span, "this expression has no value to bind"};
     Function const* called = value.kind == ExprKind::call ? as<Call>(value).function : nullptr;
     if (called && called->module)
-        problem.suggest("`" + std::string(called->name) + "` returns a value if it says `-> Type`")
+        problem
+            .suggest(fmt::format("to return a value from `{}`, declare its result with `-> Type`",
+                                 called->name))
             .at(called->span, "declared here");
     else if (called && (called->name == "sort" || called->name == "reverse"))
-        problem.suggest("it changes the list itself; `" + std::string(called->name) +
-                        (called->name == "sort" ? "ed" : "d") + "()` gives a new one");
+        problem.suggest(fmt::format("`{}` changes the list in place; `{}()` returns a new list",
+                                    called->name, called->name == "sort" ? "sorted" : "reversed"));
     return problem;
 }
 
@@ -74,8 +77,9 @@ Stmt* Statements::let(ast::Let const& syntax)
     if (ast::Name const name = ast::single_name(syntax.pattern)) {
         if (Local const* earlier = body_.scopes.find_in_innermost(name.text);
             earlier && earlier->mutable_)
-            report(Diagnostic{Code::S0008, name.span,
-                              "`" + std::string(name.text) + "` is already a `var` here"}
+            report(Diagnostic{
+                Code::S0008, name.span,
+                fmt::format("`{}` is already declared as a `var` in this block", name.text)}
                        .at(earlier->span, "declared here"));
         parts_.members.as_view(value);
         made->local =
@@ -107,14 +111,15 @@ Stmt* Statements::var(ast::Var const& syntax)
         made->value = declared ? check_as(syntax.value, declared) : check(syntax.value);
     if (!declared && !syntax.value)
         report(Diagnostic{Code::S2002, syntax.span,
-                          "`" + std::string(syntax.name.text) + "` needs a type or a value"});
+                          fmt::format("`{}` needs a type or a value", syntax.name.text)});
     TypeRef const type = declared      ? declared
                          : made->value ? made->value->type
                                        : environment_.error_type();
     if (Local const* earlier = body_.scopes.find_in_innermost(syntax.name.text);
         earlier && !earlier->mutable_ && earlier->kind == LocalKind::variable)
-        report(Diagnostic{Code::S0008, syntax.name.span,
-                          "`" + std::string(syntax.name.text) + "` is already a `let` here"}
+        report(Diagnostic{
+            Code::S0008, syntax.name.span,
+            fmt::format("`{}` is already declared as a `let` in this block", syntax.name.text)}
                    .at(earlier->span, "declared here"));
     made->local = declare(syntax.name.text, syntax.name.span, type, true);
     drop_if_unused(*made);

@@ -4,6 +4,7 @@
 #include "semantics/exhaustiveness/exhaustiveness.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -165,27 +166,27 @@ void Branches::check_exhaustive(Match& match, Want want)
     for (std::size_t at : coverage.unreachable) {
         Diagnostic problem{Code::S5002, match.arms[at].pattern->span, "this arm is never reached"};
         problem.severity = diagnostics::Severity::warning;
-        report(problem.note("the arms before it take every value it could take"));
+        report(problem.note("earlier arms match every value that it could match"));
     }
     match.exhaustive = coverage.exhaustive();
     if (match.exhaustive)
         return;
     std::string missing;
     for (std::string const& pattern : coverage.missing)
-        missing += (missing.empty() ? "`" : ", `") + pattern + "`";
+        missing += fmt::format("{}`{}`", missing.empty() ? "" : ", ", pattern);
     bool const guarded = !match.arms.empty() && match.arms.back().guard &&
                          match.arms.back().pattern->kind == PatternKind::wildcard;
     if (guarded || (want == Want::nothing && !has_closed_set(match.value->type))) {
         report(Diagnostic{Code::W0007, match.span,
-                          guarded ? "the last arm has a guard, so some value may match nothing"
-                                  : "a value that matches no arm does nothing here"}
+                          guarded ? "the last arm has a guard, so a value may match no arm"
+                                  : "this `match` ignores values that match no arm"}
                    .suggest("add `_ => …`"));
         return;
     }
-    report(Diagnostic{
-        Code::S5001, match.span,
-        "non-exhaustive match: missing " +
-            std::string(match.value->type->kind == TypeKind::variants ? "variant " : "") + missing}
+    report(Diagnostic{Code::S5001, match.span,
+                      fmt::format("non-exhaustive match: missing {}{}",
+                                  match.value->type->kind == TypeKind::variants ? "variant " : "",
+                                  missing)}
                .suggest("add an arm for it, or `_ => …`"));
 }
 

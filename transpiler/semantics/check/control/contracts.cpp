@@ -2,6 +2,7 @@
 
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -9,12 +10,12 @@ namespace janus::semantics {
 /// Checked where it stands; P004 if it fails.
 Expr* Contracts::contract(ast::Expr const& condition, std::string_view word)
 {
-    std::string text = "`" + std::string(word) + "`";
+    std::string text = quoted(word);
     Function const* function = body_.frames.empty() ? nullptr : body_.frames.back()->function;
     if (function && !function->name.empty())
-        text += " of `" + std::string(function->name) + "`";
+        text += fmt::format(" of `{}`", function->name);
     auto* message = node<Text>(ExprKind::string, condition.span, environment_.string());
-    message->value = environment_.keep(text + " does not hold");
+    message->value = environment_.keep(fmt::format("{} does not hold", text));
     return intrinsic(Intrinsic::assert_, {parts_.operators.boolean(&condition), message},
                      scalar(TypeKind::void_), condition.span);
 }
@@ -66,14 +67,14 @@ void Contracts::end_contracts(Block& body)
 Stmt* Contracts::contract_statement(ast::Call const& call, std::string_view word, Span span)
 {
     if (call.arguments.size() != 1 || !call.arguments[0].value || call.arguments[0].name) {
-        report(Diagnostic{Code::S2001, span, "`" + std::string(word) + "` takes one condition"});
+        report(Diagnostic{Code::S2001, span, fmt::format("`{}` takes one condition", word)});
         return nullptr;
     }
     ast::Expr const* condition = call.arguments[0].value;
     if (word != "ensures")
         return wrap(contract(*condition, word));
     if (body_.frames.empty() || !body_.frames.back()->function) {
-        report(Diagnostic{Code::S2001, span, "`ensures` belongs into a function"}.suggest(
+        report(Diagnostic{Code::S2001, span, "`ensures` is only allowed in a function"}.suggest(
             "write `assert(…)` here"));
         return nullptr;
     }

@@ -3,6 +3,8 @@
 
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 Stmt* Statements::defer(ast::Defer const& syntax)
@@ -38,8 +40,8 @@ Stmt* Statements::using_(ast::Using const& syntax, Want want)
             continue;
         if (methods.front()->is_static) {
             report(Diagnostic{Code::S2001, syntax.name.span,
-                              "`" + std::string(name) + "` has no `self`, so it cannot close `" +
-                                  std::string(syntax.name.text) + "`"}
+                              fmt::format("`{}` has no `self` parameter, so it cannot close `{}`",
+                                          name, syntax.name.text)}
                        .at(methods.front()->span, "declared here"));
             continue;
         }

@@ -2,6 +2,7 @@
 
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
 #include <functional>
 
 namespace janus::semantics {
@@ -11,7 +12,7 @@ static Diagnostic cannot_leave_closure(Span span, bool is_option)
     if (is_option)
         return Diagnostic{Code::S2001, span,
                           "`?` returns from the closure, whose result is not known to be an option"}
-            .suggest("give a default with `??`, or write a `for` loop");
+            .suggest("provide a default with `??`, or write a `for` loop");
     return Diagnostic{
         Code::S2001, span,
         "`?` returns from the closure, whose result is not known to be an error union"}
@@ -30,8 +31,9 @@ Expr* Errors::propagated(Expr* operand, Span span)
     if (type->kind == TypeKind::error)
         return operand;
     if (type->kind != TypeKind::result && type->kind != TypeKind::option)
-        return fail(Diagnostic{Code::S0005, span,
-                               "`?` needs an error union or an option, found " + show(type)});
+        return fail(
+            Diagnostic{Code::S0005, span,
+                       fmt::format("`?` needs an error union or an option, found {}", show(type))});
     auto* made = node<Propagate>(ExprKind::propagate, span, type->arguments[0]);
     made->operand = operand;
     made->option = type->kind == TypeKind::option;
@@ -49,7 +51,7 @@ Expr* Errors::propagated(Expr* operand, Span span)
         if (!result || result->kind != TypeKind::option)
             return fail(Diagnostic{Code::S2001, span,
                                    "`?` on an option needs a function that returns an option"}
-                            .suggest("give a default with `??`, or use `if let`"));
+                            .suggest("provide a default with `??`, or use `if let`"));
         return made;
     }
     TypeRef const function_error = parts_.jumps.function_error_type(true);
@@ -59,8 +61,8 @@ Expr* Errors::propagated(Expr* operand, Span span)
                 .suggest("handle the error with `catch`, or declare the result as `T ! Error`"));
     if (!parts_.coercions.error_fits(type->arguments[1], function_error))
         return fail(Diagnostic{Code::S2001, span,
-                               "error " + show(type->arguments[1]) +
-                                   " does not fit the function's error " + show(function_error)});
+                               fmt::format("error {} does not fit the function's error type {}",
+                                           show(type->arguments[1]), show(function_error))});
     return made;
 }
 
@@ -71,8 +73,8 @@ Expr* Errors::unwrap(ast::Wrapped const& expression)
     if (type->kind == TypeKind::error)
         return operand;
     if (type->kind != TypeKind::option)
-        return fail(
-            Diagnostic{Code::S0005, expression.span, "`.?` needs an option, found " + show(type)});
+        return fail(Diagnostic{Code::S0005, expression.span,
+                               fmt::format("`.?` needs an option, found {}", show(type))});
     return call_builtin(builtin_method(*environment_.builtins.option, "unwrap"), {operand},
                         type->arguments[0], expression.span);
 }
@@ -95,9 +97,9 @@ Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef expected)
     TypeRef const error = ok ? type->arguments[1] : environment_.error_type();
     if (!ok && type->kind != TypeKind::error)
         report(Diagnostic{Code::S0005, expression.operand->span,
-                          "nothing to catch: " + show(type) + " is not an error union"}
+                          fmt::format("nothing to catch: {} is not an error union", show(type))}
                    .suggest(expression.operand->kind == ast::ExprKind::try_
-                                ? "leave out `try`: it passes the error on"
+                                ? "remove `try`, which propagates the error before `catch` sees it"
                                 : ""));
     auto* made = node<Catch>(ExprKind::catch_, expression.span, value);
     made->operand = operand;
@@ -145,7 +147,8 @@ Expr* Errors::inside_option(ast::Expr const& base, Span span,
     if (type->kind == TypeKind::error)
         return operand;
     if (type->kind != TypeKind::option)
-        return fail(Diagnostic{Code::S0005, span, "`?.` needs an option, found " + show(type)});
+        return fail(Diagnostic{Code::S0005, span,
+                               fmt::format("`?.` needs an option, found {}", show(type))});
     return chain(operand, base.span, span, rest);
 }
 

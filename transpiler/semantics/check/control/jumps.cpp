@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -33,9 +34,8 @@ Expr* Jumps::jump(ast::Jump const& expression)
                             scalar(TypeKind::never));
     std::vector<Frame::Loop> const& loops = body_.frame_here().loops;
     if (loops.empty())
-        return fail(
-            Diagnostic{Code::S0005, expression.span,
-                       std::string("`") + (leaves ? "break" : "continue") + "` outside a loop"});
+        return fail(Diagnostic{Code::S0005, expression.span,
+                               fmt::format("`{}` outside a loop", leaves ? "break" : "continue")});
     Frame::Loop target = loops.back();
     if (expression.label) {
         auto const found = std::find_if(loops.rbegin(), loops.rend(), [&](Frame::Loop const& loop) {
@@ -45,9 +45,9 @@ Expr* Jumps::jump(ast::Jump const& expression)
             std::vector<std::string_view> labels;
             for (Frame::Loop const& loop : loops)
                 labels.push_back(loop.label);
-            Diagnostic problem{Code::S0001, expression.label.span,
-                               "no loop around is labelled `" + std::string(expression.label.text) +
-                                   "`"};
+            Diagnostic problem{
+                Code::S0001, expression.label.span,
+                fmt::format("no enclosing loop is labelled `{}`", expression.label.text)};
             suggest_nearest(problem, expression.label.text, labels);
             return fail(std::move(problem));
         }
@@ -75,8 +75,9 @@ Expr* Jumps::empty_return_value(Span span, TypeRef declared)
     bool const known = result->kind != TypeKind::error && result->kind != TypeKind::variable;
     if (!known || result->kind == TypeKind::void_)
         return nullptr;
-    return fail(Diagnostic{Code::S0009, span,
-                           "`return` without a value in a function that returns " + show(result)});
+    return fail(Diagnostic{
+        Code::S0009, span,
+        fmt::format("`return` without a value in a function that returns {}", show(result))});
 }
 
 Expr* Jumps::return_(ast::Jump const& expression)
@@ -109,14 +110,16 @@ Expr* Jumps::return_(ast::Jump const& expression)
         Expr* value = check(expression.value);
         if (resolve(value->type)->kind != TypeKind::void_ && !is_error(value) &&
             resolve(value->type)->kind != TypeKind::never)
-            return fail(
-                Diagnostic{Code::S0009, expression.value->span,
-                           frame.function || frame.closure
-                               ? "a function without a result returns " + show(value->type)
-                               : "arms and hooks have no result; an arm answers with `reply`"}
-                    .suggest(frame.function ? "write its result type: `-> " +
-                                                  to_string(inference_.deep(value->type)) + "`"
-                                            : ""));
+            return fail(Diagnostic{
+                Code::S0009, expression.value->span,
+                frame.function || frame.closure
+                    ? fmt::format("this returns {}, but the function has no result type",
+                                  show(value->type))
+                    : "an arm or hook cannot return a value; an arm sends its result with `reply`"}
+                            .suggest(frame.function
+                                         ? fmt::format("write its result type: `-> {}`",
+                                                       to_string(inference_.deep(value->type)))
+                                         : ""));
         made->value = value;
         return made;
     }
@@ -164,7 +167,7 @@ Expr* Jumps::fail_(ast::Jump const& expression)
     TypeRef const type = resolve(made->value->type);
     if (!is_error_type(type))
         return fail(Diagnostic{Code::S2001, expression.value->span,
-                               "`fail` needs an error, found " + show(type)});
+                               fmt::format("`fail` needs an error, found {}", show(type))});
     if (in_arm) {
         if (frame->nursery)
             body_.task_errors[frame->nursery].push_back(type);
@@ -178,13 +181,14 @@ Expr* Jumps::fail_(ast::Jump const& expression)
         return made;
     }
     if (!function_error && frame && frame->closure)
-        return fail(Diagnostic{Code::S2001, expression.span,
-                               "`fail` ends the closure, which nobody expects to fail"}
-                        .suggest("write a `for` loop, which can leave the function around it"));
+        return fail(
+            Diagnostic{Code::S2001, expression.span,
+                       "`fail` returns from the closure, whose result is not an error union"}
+                .suggest("write a `for` loop, in which `fail` leaves the enclosing function"));
     if (!function_error)
         return fail(Diagnostic{Code::S2001, expression.span,
                                "`fail` outside a function returning an error union"}
-                        .suggest("declare the result as `T ! " + to_string(type) + "`"));
+                        .suggest(fmt::format("declare the result as `T ! {}`", to_string(type))));
     // Not coerced to the whole: in `E ! E` that would be a success.
     made->value = convert(Conversion::fail, coerce(made->value, function_error), frame->result);
     return made;

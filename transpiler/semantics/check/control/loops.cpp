@@ -3,6 +3,7 @@
 #include "semantics/advice/operand_help.hpp"
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -35,11 +36,12 @@ TypeRef Statements::iterated(Expr*& iterable, std::size_t)
         return type->arguments[0];
     if (type->kind == TypeKind::error)
         return type;
-    Diagnostic problem{Code::S0005, iterable->span, show(type) + " cannot be iterated over"};
+    Diagnostic problem{Code::S0005, iterable->span,
+                       fmt::format("{} cannot be iterated over", show(type))};
     if (is_integer(type) || type->kind == TypeKind::variable)
         problem.suggest("count with a range: `0..<n`");
     else if (type == environment_.string())
-        problem.suggest("go through its `chars()` or `bytes()`");
+        problem.suggest("iterate over its `chars()` or `bytes()`");
     else
         problem.suggest(unwrap_help(type));
     report(std::move(problem));

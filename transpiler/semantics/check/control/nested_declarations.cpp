@@ -76,8 +76,9 @@ Stmt* NestedDeclarations::nested_declaration(ast::DeclStmt const& syntax)
         break;
     }
     if (syntax.declaration->kind != ast::DeclKind::error)
-        report(Diagnostic{Code::P0010, syntax.span, "this is declared inside a function"}.suggest(
-            "move it out of the function"));
+        report(Diagnostic{Code::P0010, syntax.span,
+                          "this declaration is not allowed inside a function"}
+                   .suggest("move it out of the function"));
     return nullptr;
 }
 
@@ -140,8 +141,7 @@ Expr* NestedDeclarations::call(Local* local, CallArguments const& arguments, Spa
     Names names;
     for (ast::Parameter const& parameter : function.parameters)
         names.push_back(parameter.name.text);
-    if (auto problem =
-            find_naming_error("`" + std::string(local->name) + "`", names, arguments.written)) {
+    if (auto problem = find_naming_error(quoted(local->name), names, arguments.written)) {
         parts_.calls.check_each(arguments.written);
         return fail(std::move(*problem));
     }

@@ -2,6 +2,8 @@
 
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 /// `body when condition`, as an if without else.
@@ -30,7 +32,7 @@ Stmt* Statements::statement(ast::Stmt const& syntax, Want want)
                                    syntax.kind == Kind::while_ || syntax.kind == Kind::for_))
         report(Diagnostic{Code::P0012, syntax.guard.condition->span,
                           "this statement cannot have a postfix condition"}
-                   .suggest("write an `if` around it"));
+                   .suggest("put the statement inside an `if`"));
     switch (syntax.kind) {
     case Kind::let:
         return let(ast::as<ast::Let>(syntax));
@@ -57,7 +59,7 @@ Stmt* Statements::statement(ast::Stmt const& syntax, Want want)
     case Kind::receive:
         return parts_.receives.receive(ast::as<ast::Receive>(syntax), want);
     case Kind::yield:
-        environment_.unsupported(syntax.span, "`yield` elsewhere than at the end of `comptime`",
+        environment_.unsupported(syntax.span, "`yield` anywhere but at the end of `comptime`",
                                  "`return` the value, or send it through a channel");
         return nullptr;
     case Kind::error: // A use of its names is no second mistake.
@@ -122,8 +124,8 @@ bool Statements::is_writable(Expr* target)
         TypeRef const base = resolve(as<Index>(*target).base->type);
         if (base->kind == TypeKind::structure && (base->structure == environment_.builtins.string ||
                                                   base->structure == environment_.builtins.bytes)) {
-            report(
-                Diagnostic{Code::P0014, target->span, show(base) + " cannot be changed in place"});
+            report(Diagnostic{Code::P0014, target->span,
+                              fmt::format("{} cannot be changed in place", show(base))});
             return false;
         }
     }

@@ -5,6 +5,7 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/program/operation_names.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -88,8 +89,9 @@ Expr* Operators::binary(ast::Binary const& expression, TypeRef expected)
         return made;
     if (expression.op == ast::BinaryOp::power && expression.left->kind == ast::ExprKind::unary &&
         ast::as<ast::Unary>(*expression.left).op == ast::UnaryOp::minus)
-        report(Diagnostic{Code::W0012, expression.left->span, "`-x ** y` is `(-x) ** y`"}.suggest(
-            "write the parentheses"));
+        report(
+            Diagnostic{Code::W0012, expression.left->span, "`-x ** y` means `(-x) ** y`"}.suggest(
+                "add parentheses: `(-x) ** y` or `-(x ** y)`"));
     if (compare)
         return comparison(op, left, right, expression.span, expression.op_span);
     if (op == BinaryOp::shift_left || op == BinaryOp::shift_right)
@@ -104,8 +106,9 @@ Expr* Operators::coalesce(ast::Binary const& expression, TypeRef expected)
     if (type->kind == TypeKind::error)
         return operand;
     if (type->kind != TypeKind::option && type->kind != TypeKind::result) {
-        return fail(Diagnostic{Code::S0005, expression.left->span,
-                               "`??` needs an option or an error union, found " + show(type)});
+        return fail(Diagnostic{
+            Code::S0005, expression.left->span,
+            fmt::format("`??` needs an option or an error union, found {}", show(type))});
     }
     TypeRef const inner = type->arguments[0];
     bool const widens_later = expected && is_numeric(resolve(inner)); // `u32_option ?? 0` for a u64
@@ -164,8 +167,8 @@ Expr* Operators::bad_operands(BinaryOp op, Expr* left, Expr* right, Span span)
                                       environment_.error_type()))
         return fail(std::move(*untyped));
     Diagnostic problem{Code::S0005, span,
-                       "`" + std::string(name_of(op)) + "` cannot combine " + show(left->type) +
-                           " and " + show(right->type)};
+                       fmt::format("`{}` cannot combine {} and {}", name_of(op), show(left->type),
+                                   show(right->type))};
     if (is_numeric(resolve(left->type)) && is_numeric(resolve(right->type)))
         problem.suggest("convert one of them with `as`");
     else if (std::string help = operand_help(environment_, op, inference_.shown(left->type),
@@ -174,7 +177,7 @@ Expr* Operators::bad_operands(BinaryOp op, Expr* left, Expr* right, Span span)
         problem.suggest(std::move(help));
     else if (resolve(left->type) == environment_.string() ||
              resolve(right->type) == environment_.string())
-        problem.suggest("put what is no text into one: `$\"{value}\"`");
+        problem.suggest("convert the other operand to a string: `$\"{value}\"`");
     parts_.narrowing.explain_null(problem, left);
     parts_.narrowing.explain_null(problem, right);
     return fail(std::move(problem));

@@ -1,10 +1,11 @@
 #include "semantics/check/expressions/cases.hpp"
 
-#include "diagnostics/quoted.hpp"
 #include "semantics/advice/candidates.hpp"
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/plural.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -56,14 +57,12 @@ Diagnostic unknown_case_field(Case const& case_, ast::Name name, Span value)
     Names names;
     for (Field const& known : case_.fields)
         names.push_back(known.name);
-    std::string const owner = "case `" + std::string(case_.name) + "`";
-    std::string const count = std::to_string(names.size());
-    std::string const only =
-        names.empty() ? " has no fields"
-                      : " has only " + count + (names.size() == 1 ? " field" : " fields");
+    std::string const lacks = name ? fmt::format("no field `{}`", name.text)
+                              : names.empty()
+                                  ? "no fields"
+                                  : fmt::format("only {}", count_with_noun(names.size(), "field"));
     Diagnostic problem{Code::S0001, name ? name.span : value,
-                       name ? owner + " has no field `" + std::string(name.text) + "`"
-                            : owner + only};
+                       fmt::format("case `{}` has {}", case_.name, lacks)};
     if (name && !is_positional(case_))
         suggest_nearest(problem, name.text, names);
     return problem.at(case_.span, "declared here");
@@ -107,7 +106,7 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
         }
         if (values[at])
             report(Diagnostic{Code::S0008, field.value->span,
-                              "field `" + std::string(case_.fields[at].name) + "` is given twice"});
+                              fmt::format("field `{}` is given twice", case_.fields[at].name)});
         values[at] = check_as(field.value, parts_.members.field_type(type, case_.fields[at]));
     }
     for (std::size_t at = 0; at < values.size(); ++at)
@@ -120,7 +119,7 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
         bool const reply = static_cast<int>(at) == case_.reply_field;
         if (values[at] || (reply_is_optional && reply))
             continue;
-        names += (names.empty() ? "`" : ", `") + std::string(case_.fields[at].name) + "`";
+        names += fmt::format("{}`{}`", names.empty() ? "" : ", ", case_.fields[at].name);
         wanted +=
             (wanted.empty() ? "" : ", ") + show(parts_.members.field_type(type, case_.fields[at]));
         only_reply = only_reply && reply;
@@ -128,13 +127,14 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
     if (unknown)
         return error_node(span);
     if (!names.empty()) {
-        std::string const name = "case `" + std::string(case_.name) + "`";
-        Diagnostic problem{Code::S2001, span,
-                           is_positional(case_) ? name + " needs a value of type " + wanted
-                                                : "missing field " + names + " of " + name};
+        Diagnostic problem{
+            Code::S2001, span,
+            is_positional(case_)
+                ? fmt::format("case `{}` needs a value of type {}", case_.name, wanted)
+                : fmt::format("missing field {} of case `{}`", names, case_.name)};
         if (only_reply)
-            problem.suggest("`ask` fills in the reply: `actor.ask(." + std::string(case_.name) +
-                            " …)`");
+            problem.suggest(
+                fmt::format("`ask` fills in the reply: `actor.ask(.{} …)`", case_.name));
         return fail(std::move(problem));
     }
     auto* made = node<ConstructCase>(ExprKind::construct_case, span, type);
@@ -151,12 +151,11 @@ Expr* Cases::case_with_arguments(TypeRef type, Case const& case_, CallArguments 
         fields.push_back({argument.name, argument.value, false});
     // A tuple payload is positional even if an argument is called like a slot.
     if (fields.size() > case_.fields.size())
-        return fail(Diagnostic{Code::S2001, arguments.span,
-                               "case `" + std::string(case_.name) + "` takes " +
-                                   std::to_string(case_.fields.size()) + " value" +
-                                   (case_.fields.size() == 1 ? "" : "s") + ", " +
-                                   std::to_string(fields.size()) + " given"}
-                        .at(case_.span, "declared here"));
+        return fail(
+            Diagnostic{Code::S2001, arguments.span,
+                       fmt::format("case `{}` takes {}, {} given", case_.name,
+                                   count_with_noun(case_.fields.size(), "value"), fields.size())}
+                .at(case_.span, "declared here"));
     return case_with_fields(type, case_, fields, arguments.span, reply_is_optional);
 }
 
@@ -176,9 +175,9 @@ Expr* Cases::enum_literal(ast::Literal const& literal, TypeRef expected)
         Diagnostic problem{
             Code::S2002, literal.span,
             wanted && wanted->kind != TypeKind::variable
-                ? "expected " + show(wanted) + ", found the case `." + std::string(name.text) + "`"
-                : "nothing here says which type `." + std::string(name.text) + "` belongs to"};
-        problem.suggest("write the type in front: `Type." + std::string(name.text) + "`");
+                ? fmt::format("expected {}, found the case `.{}`", show(wanted), name.text)
+                : fmt::format("cannot infer which type `.{}` belongs to", name.text)};
+        problem.suggest(fmt::format("qualify it with its type: `Type.{}`", name.text));
         return fail(std::move(problem));
     }
     Case const* case_ = find_case(type, name.text);
@@ -193,12 +192,13 @@ Expr* Cases::unknown_case(TypeRef type, ast::Name name)
     if (body_.context.scope->is_poisoned(name.text))
         return error_node(name.span);
     if (type->kind != TypeKind::variants)
-        return fail(
-            Diagnostic{Code::S0001, name.span, show(type) + " has no " + quoted(name.text)});
+        return fail(Diagnostic{Code::S0001, name.span,
+                               fmt::format("{} has no member `{}`", show(type), name.text)});
     Names names;
     for (Case const& case_ : type->variants->cases)
         names.push_back(case_.name);
-    Diagnostic problem{Code::S0001, name.span, show(type) + " has no case " + quoted(name.text)};
+    Diagnostic problem{Code::S0001, name.span,
+                       fmt::format("{} has no case `{}`", show(type), name.text)};
     suggest_nearest(problem, name.text, names);
     problem.at(type->variants->span, "declared here");
     return fail(std::move(problem));

@@ -5,6 +5,7 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -214,12 +215,14 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
     if (auto untyped = report_untyped(inference_, body_.scopes, {from}, environment_.error_type()))
         return fail(std::move(*untyped));
     if (expression->kind == ExprKind::none && to->kind != TypeKind::variable)
-        return fail(Diagnostic{Code::S2001, expression->span, show(to) + " is never null"}.suggest(
-            "the type of what may be null is `?" + to_string(to) + "`"));
-    Diagnostic problem{Code::S2001, expression->span,
-                       "expected " + show(expected) + ", found " + show(expression->type)};
+        return fail(
+            Diagnostic{Code::S2001, expression->span, fmt::format("{} is never null", show(to))}
+                .suggest(fmt::format("to allow `null`, use the type `?{}`", to_string(to))));
+    Diagnostic problem{
+        Code::S2001, expression->span,
+        fmt::format("expected {}, found {}", show(expected), show(expression->type))};
     if (to->kind == TypeKind::boolean && from->kind == TypeKind::option)
-        problem.suggest("test it with `!= null`, or take it out with `if let Some(x) = …`");
+        problem.suggest("test it with `!= null`, or unwrap it with `if let Some(x) = …`");
     else if (from->kind == TypeKind::result && to->kind == TypeKind::option)
         problem.suggest("add `.ok()` to turn an error into `null`");
     else if (from->kind == TypeKind::function && to->kind == TypeKind::function &&
@@ -227,16 +230,16 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
              resolve(to->arguments.back())->kind == TypeKind::option)
         problem.suggest("call it in a closure, and add `.ok()` to turn an error into `null`");
     else if (is_numeric(from) && is_numeric(to))
-        problem.suggest("convert it with `as " + to_string(to) + "`");
+        problem.suggest(fmt::format("convert it with `as {}`", to_string(to)));
     else if (to->kind == TypeKind::unique && is_coercible(from, to->arguments[0]))
-        problem.suggest("make one with `" + to_string(to) + "(…)`");
+        problem.suggest(fmt::format("wrap it with `{}(…)`", to_string(to)));
     else if (from->kind == TypeKind::unique && is_coercible(from->arguments[0], to))
-        problem.suggest("take out what is in it with `as " + to_string(to) + "`");
+        problem.suggest(fmt::format("unwrap it with `as {}`", to_string(to)));
     else if (!unwrap_help(from).empty() && is_coercible(from->arguments[0], to))
         problem.suggest(unwrap_help(from));
     else if (to->kind == TypeKind::structure && to->structure == environment_.builtins.string &&
              from->kind != TypeKind::void_)
-        problem.suggest("write `$\"{…}\"` to make text of it");
+        problem.suggest("to convert a value to a string, write `$\"{value}\"`");
     if (to->kind == TypeKind::option && is_open_closure_result(to))
         inference_.poison(to, environment_.error_type());
     parts_.narrowing.explain_null(problem, expression);

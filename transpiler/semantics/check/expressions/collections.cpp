@@ -1,9 +1,11 @@
 #include "semantics/check/expressions/literals.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/plural.hpp"
 #include "semantics/declare/array_size.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -57,9 +59,10 @@ Expr* Literals::array(ast::Many const& literal, TypeRef expected)
     if (expected && resolve(expected)->kind == TypeKind::array) {
         type = resolve(expected);
         if (type->number != elements.size())
-            return fail(Diagnostic{Code::S2001, literal.span,
-                                   "expected " + std::to_string(type->number) +
-                                       " elements, found " + std::to_string(elements.size())});
+            return fail(
+                Diagnostic{Code::S2001, literal.span,
+                           fmt::format("expected {}, found {}",
+                                       count_with_noun(type->number, "element"), elements.size())});
     }
     auto* made = node<Many>(ExprKind::list, literal.span, type);
     made->elements = list(elements);
@@ -81,8 +84,8 @@ Expr* Literals::array_repeat(ast::ArrayRepeat const& literal, TypeRef expected)
         return error_node(literal.span);
     if (*count != wanted->number)
         return fail(Diagnostic{Code::S2001, literal.span,
-                               "expected " + std::to_string(wanted->number) + " elements, found " +
-                                   std::to_string(*count)});
+                               fmt::format("expected {}, found {}",
+                                           count_with_noun(wanted->number, "element"), *count)});
     made->type = wanted;
     return made;
 }

@@ -41,8 +41,8 @@ Expr* Expressions::comptime(ast::Wrapped const& expression, Want want, TypeRef e
     if (is_error(made))
         return made;
     if (Expr const* changing = not_constant(environment_, *made))
-        environment_.unsupported(changing->span, "what is not constant in `comptime`",
-                                 "leave `comptime` out, and it is computed when the program runs");
+        environment_.unsupported(changing->span, "a non-constant expression in `comptime`",
+                                 "remove `comptime` to compute the value at run time");
     return made;
 }
 

@@ -4,6 +4,7 @@
 #include "semantics/check/default_values.hpp"
 #include "semantics/program/substitute.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -17,9 +18,10 @@ Expr* Defaults::default_of_field(Field const& field, TypeRef owner, Span span)
     if (field.initial && written.generics->empty())
         return field.initial;
     if (std::exchange(written.open, true))
-        return fail(Diagnostic{Code::S2002, span,
-                               "the default of `" + std::string(field.name) + "` needs itself"}
-                        .at(field.span, "declared here"));
+        return fail(
+            Diagnostic{Code::S2002, span,
+                       fmt::format("the default value of `{}` depends on itself", field.name)}
+                .at(field.span, "declared here"));
     TypeContext where{written.scope, *written.generics, nullptr};
     for (std::size_t at = 0; at < owner->arguments.size(); ++at)
         where.generics[at].type = owner->arguments[at];

@@ -2,6 +2,8 @@
 
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 Expr* Expressions::value_or_effect(ast::Expr const* expression, Want want, TypeRef expected)
@@ -19,8 +21,9 @@ Expr* Expressions::value_or_effect(ast::Expr const* expression, Want want, TypeR
         if (TypeRef const wanted = expected ? resolve(expected) : nullptr;
             wanted && wanted->kind == TypeKind::structure &&
             wanted->structure == environment_.builtins.string)
-            return fail(Diagnostic{Code::S2001, span, "a character is no `String`"}.suggest(
-                "write it in double quotes"));
+            return fail(
+                Diagnostic{Code::S2001, span, "expected `String`, found a character"}.suggest(
+                    "write it in double quotes"));
         auto* made =
             node<Integer>(ExprKind::integer, span, inference_.fresh(VariableKind::integer, span));
         made->low = ast::as<ast::CharLiteral>(*expression).code_point;
@@ -125,8 +128,8 @@ Expr* Expressions::value_or_effect(ast::Expr const* expression, Want want, TypeR
     }
     case Kind::at_call:
         return fail(Diagnostic{Code::S0002, span,
-                               "there is no function `@" +
-                                   std::string(ast::as<ast::AtCall>(*expression).name.text) + "`"});
+                               fmt::format("there is no function `@{}`",
+                                           ast::as<ast::AtCall>(*expression).name.text)});
     case Kind::operator_reference:
         return parts_.function_values.operator_value(ast::as<ast::OperatorReference>(*expression),
                                                      expected);

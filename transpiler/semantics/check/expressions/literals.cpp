@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/program/format_spec.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -14,11 +15,11 @@ Expr* Literals::integer(ast::IntLiteral const& literal, TypeRef expected)
         type = types().find_named(literal.suffix, {}, literal.span);
         if (!type || !is_numeric(type))
             return fail(Diagnostic{Code::S0003, literal.span,
-                                   "`" + std::string(literal.suffix) + "` is not a numeric type"});
+                                   fmt::format("`{}` is not a numeric type", literal.suffix)});
     }
     if (literal.too_large)
         return fail(
-            Diagnostic{Code::S2001, literal.span, "the literal is larger than any integer type"});
+            Diagnostic{Code::S2001, literal.span, "the literal is too large for any integer type"});
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     if (!type && wanted && (is_integer(wanted) || wanted->kind == TypeKind::character))
         type = wanted;
@@ -39,9 +40,9 @@ Expr* Literals::floating(ast::FloatLiteral const& literal, TypeRef expected)
     if (!type && wanted && is_float(wanted))
         type = wanted;
     if (type && !is_float(type))
-        return fail(
-            Diagnostic{Code::S2001, literal.span,
-                       "a number with a fraction cannot be `" + std::string(literal.suffix) + "`"});
+        return fail(Diagnostic{
+            Code::S2001, literal.span,
+            fmt::format("a floating-point literal cannot have the type `{}`", literal.suffix)});
     auto* made =
         node<Floating>(ExprKind::floating, literal.span,
                        type ? type : inference_.fresh(VariableKind::floating, literal.span));
@@ -75,8 +76,8 @@ Expr* Literals::interpolation(ast::Interpolation const& literal)
             if (std::string wrong = format_error(part.format, resolve(made.value->type));
                 !wrong.empty())
                 report(Diagnostic{Code::S2001, part.value->span, std::move(wrong)}.suggest(
-                    "a format is a width such as `8`, `<8` or `08`, digits such as `.2f`, or `x`, "
-                    "`X`, `b`"));
+                    "write a width (`8`, `<8`, `08`), a precision (`.2f`) or a base (`x`, `X`, "
+                    "`b`)"));
         parts.push_back(made);
     }
     auto* made = node<Interpolation>(ExprKind::interpolation, literal.span, environment_.string());

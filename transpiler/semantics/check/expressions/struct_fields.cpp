@@ -1,8 +1,10 @@
 #include "semantics/check/expressions/structs.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/plural.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -15,13 +17,13 @@ void Structs::unknown_struct_field(Struct const& structure, ast::Name name, Span
     std::vector<std::string_view> names;
     for (Field const& known : structure.fields)
         names.push_back(known.name);
-    std::string const owner = "struct `" + std::string(structure.name) + "`";
     Diagnostic problem{Code::S0001, name ? name.span : value,
-                       name ? owner + " has no field `" + std::string(name.text) + "`"
-                            : owner + " has only " + std::to_string(structure.fields.size()) +
-                                  " fields"};
+                       name
+                           ? fmt::format("struct `{}` has no field `{}`", structure.name, name.text)
+                           : fmt::format("struct `{}` has only {}", structure.name,
+                                         count_with_noun(structure.fields.size(), "field"))};
     if (std::string const near{nearest_name(name.text, names)}; name && !near.empty())
-        problem.suggest("did you mean `" + near + "`?", near);
+        problem.suggest(fmt::format("did you mean `{}`?", near), near);
     report(std::move(problem));
 }
 
@@ -44,7 +46,7 @@ std::string Structs::fill_from_defaults(TypeRef type, std::vector<Expr*>& values
         } else if (Expr* given = parts_.defaults.default_of_field(field, type, span)) {
             values[at] = given;
         } else {
-            missing += (missing.empty() ? "`" : ", `") + std::string(field.name) + "`";
+            missing += fmt::format("{}`{}`", missing.empty() ? "" : ", ", field.name);
             values[at] = error_node(span);
         }
     }
@@ -80,7 +82,7 @@ Expr* Structs::construct(TypeRef type, ast::List<ast::FieldInit> fields, Span sp
     if (type->kind == TypeKind::error)
         return error_node(span);
     if (type->kind != TypeKind::structure || type->structure->builtin)
-        return fail(Diagnostic{Code::S2001, span, show(type) + " is not a struct"});
+        return fail(Diagnostic{Code::S2001, span, fmt::format("{} is not a struct", show(type))});
     Struct& structure = *type->structure;
     auto position = [&](std::string_view name) {
         for (std::size_t at = 0; at < structure.fields.size(); ++at)
@@ -123,8 +125,7 @@ Expr* Structs::construct(TypeRef type, ast::List<ast::FieldInit> fields, Span sp
         }
         if (values[at])
             report(Diagnostic{Code::S0008, field.value->span,
-                              "field `" + std::string(structure.fields[at].name) +
-                                  "` is given twice"});
+                              fmt::format("field `{}` is given twice", structure.fields[at].name)});
         values[at] = check_as(field.value, parts_.members.field_type(type, structure.fields[at]));
     }
     return constructed(type, values, base, unknown, span);
@@ -137,9 +138,9 @@ Expr* Structs::constructed(TypeRef type, std::vector<Expr*>& values, Expr* base,
     std::string const missing = fill_from_defaults(type, values, base, span);
     // The struct is known all the same, so that the code after it can be checked.
     if (!missing.empty() && !unknown)
-        report(Diagnostic{Code::S2001, span,
-                          "missing field " + missing + " of struct `" +
-                              std::string(type->structure->name) + "`"});
+        report(Diagnostic{
+            Code::S2001, span,
+            fmt::format("missing field {} of struct `{}`", missing, type->structure->name)});
     auto* made = node<Construct>(ExprKind::construct, span, type);
     made->fields = list(values);
     if (before.empty())

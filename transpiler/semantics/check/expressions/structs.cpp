@@ -1,9 +1,9 @@
 #include "semantics/check/expressions/structs.hpp"
 
-#include "diagnostics/quoted.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/declare/undeclared_record.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -19,8 +19,8 @@ Expr* Structs::anonymous_literal(ast::Literal const& literal, TypeRef expected)
         return error_node(literal.span);
     }
     return fail(
-        Diagnostic{Code::S2002, literal.span, "nothing here says which struct `.{ … }` is"}.suggest(
-            "write the struct's name in front: `Name { … }`"));
+        Diagnostic{Code::S2002, literal.span, "cannot infer the struct type of `.{ … }`"}.suggest(
+            "name the struct: `Name { … }`"));
 }
 
 /// `Box { … }` is a `Box[Json]` where one is wanted.
@@ -118,12 +118,12 @@ std::string declaration_of(ast::Literal const& literal, std::vector<TypeRef> con
             types[at]->kind == TypeKind::error || types[at]->kind == TypeKind::variable;
         if (!field.name || field.spread || unknown)
             return {};
-        fields += (fields.empty() ? "" : ", ") + std::string(field.name.text) + ": " +
-                  to_string(types[at]);
+        fields += fmt::format("{}{}: {}", fields.empty() ? "" : ", ", field.name.text,
+                              to_string(types[at]));
     }
-    return fields.empty() ? ""
-                          : "declare it: `struct " + std::string(literal.path[0].text) + " { " +
-                                fields + " }`";
+    return fields.empty()
+               ? ""
+               : fmt::format("declare it: `struct {} {{ {} }}`", literal.path[0].text, fields);
 }
 
 } // namespace
@@ -138,8 +138,8 @@ Expr* Structs::record_literal(ast::Literal const& literal)
     for (TypeRef const type : resolve(made->type)->arguments)
         fields.push_back(inference_.shown(type));
     report(Diagnostic{Code::W0004, literal.path[0].span,
-                      "no struct " + quoted(literal.path[0].text) + " is declared"}
-               .note("its fields are taken from the values")
+                      fmt::format("no struct `{}` is declared", literal.path[0].text)}
+               .note("its fields are inferred from this literal")
                .suggest(declaration_of(literal, fields)));
     return made;
 }

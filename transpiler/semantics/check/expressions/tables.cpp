@@ -3,6 +3,7 @@
 
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
 #include <optional>
 
 namespace janus::semantics {
@@ -69,9 +70,10 @@ Expr* Literals::table_part(ast::Expr const* written, Struct* kind, TypeRef& key,
                        : check(written);
     TypeRef const type = resolve(part->type);
     if (type->kind != TypeKind::structure || type->structure != kind)
-        return is_error(part) ? part
-                              : fail(Diagnostic{Code::S2001, written->span,
-                                                "`..` needs a map here, found " + show(type)});
+        return is_error(part)
+                   ? part
+                   : fail(Diagnostic{Code::S2001, written->span,
+                                     fmt::format("`..` needs a map here, found {}", show(type))});
     key = key ? key : type->arguments[0];
     value = value ? value : type->arguments[1];
     return part;

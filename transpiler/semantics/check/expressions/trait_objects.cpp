@@ -3,6 +3,8 @@
 
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 Expr* Coercions::dynamic(Expr* value, TypeRef type)
@@ -23,10 +25,11 @@ Expr* Coercions::dynamic(Expr* value, TypeRef type)
         inference_.unify(type, all.front());
     if (!satisfies(environment_, inference_.shown(from), inference_.shown(type))) {
         std::string const trait = trait_name(type);
-        return fail(Diagnostic{Code::S2003, value->span,
-                               "type " + show(from) + " does not implement trait `" + trait + "`"}
-                        .suggest("write `impl " + trait + " for " + to_string(from) + " { … }`")
-                        .at(type->trait->span, "declared here"));
+        return fail(
+            Diagnostic{Code::S2003, value->span,
+                       fmt::format("type {} does not implement trait `{}`", show(from), trait)}
+                .suggest(fmt::format("write `impl {} for {} {{ … }}`", trait, to_string(from)))
+                .at(type->trait->span, "declared here"));
     }
     return convert(Conversion::dynamic, value, type);
 }

@@ -3,6 +3,7 @@
 #include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -31,9 +32,9 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
         if (expression.op == ast::UnaryOp::reference)
             return check(expression.operand, expected);
         check(expression.operand);
-        return fail(Diagnostic{Code::S2001, expression.span,
-                               "`&mut` lends a variable, and here nobody takes one"}
-                        .suggest("give it to a `&mut` parameter, or name it: `let r = &mut x`"));
+        return fail(
+            Diagnostic{Code::S2001, expression.span, "a `&mut` reference is not allowed here"}
+                .suggest("pass it to a `&mut` parameter, or bind it: `let r = &mut x`"));
     }
     // As in `binary`: `return ~n` wants a number, even where `u8 ! E` is expected of the whole.
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
@@ -69,8 +70,8 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
         return fail(std::move(*untyped));
     if (!whole && !(negate && floating))
         return fail(Diagnostic{Code::S0005, expression.span,
-                               std::string("`") + (negate ? "-" : "~") + "` needs " +
-                                   (negate ? "a number" : "an integer") + ", found " + show(type)});
+                               fmt::format("`{}` needs {}, found {}", negate ? "-" : "~",
+                                           negate ? "a number" : "an integer", show(type))});
     auto* made = node<Unary>(ExprKind::unary, expression.span, operand->type);
     made->op = negate ? UnaryOp::negate : UnaryOp::bit_not;
     made->operand = operand;
@@ -125,7 +126,7 @@ Expr* Operators::cast(ast::Cast const& expression)
     if (Expr* made = parts_.coercions.try_coerce(operand, target))
         return made;
     return fail(Diagnostic{Code::S2001, expression.span,
-                           show(from) + " cannot be converted to " + show(target)});
+                           fmt::format("{} cannot be converted to {}", show(from), show(target))});
 }
 
 Expr* Operators::range(ast::Range const& expression, TypeRef)
@@ -139,8 +140,9 @@ Expr* Operators::range(ast::Range const& expression, TypeRef)
     TypeRef const bound = resolve(low->type);
     if (!may_be_integer(bound) && bound->kind != TypeKind::character &&
         bound->kind != TypeKind::error && !inference_.is_variable(bound, VariableKind::integer))
-        return fail(Diagnostic{Code::S0005, expression.span,
-                               "a range goes over integers, not " + show(bound)});
+        return fail(Diagnostic{
+            Code::S0005, expression.span,
+            fmt::format("the bounds of a range must be integers, found {}", show(bound))});
     auto* made = node<RangeValue>(ExprKind::range, expression.span,
                                   environment_.types.composite(TypeKind::range, {low->type}));
     made->low = low;

@@ -4,6 +4,7 @@
 #include "semantics/advice/option_words.hpp"
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
 #include <optional>
 
 namespace janus::semantics {
@@ -14,7 +15,7 @@ Expr* OwnActor::reminder_time(ast::Argument const& argument)
     if (std::optional<std::int64_t> const time = literal_milliseconds(argument.value);
         time && *time < min_reminder_ms)
         report(Diagnostic{Code::S2001, argument.value->span,
-                          "a reminder takes at least 1000 milliseconds"}
+                          "the delay or period of a reminder must be at least 1000 milliseconds"}
                    .suggest("use `send_after` for shorter times"));
     return parts_.expressions.check_time(argument.value);
 }
@@ -23,8 +24,9 @@ Expr* OwnActor::reminder_time(ast::Argument const& argument)
 Expr* OwnActor::reminder(ast::Name name, CallArguments const& arguments)
 {
     if (!body_.actor->grain)
-        return fail(Diagnostic{Code::P0010, arguments.span, "reminders belong to grains"}.suggest(
-            "use `send_after`, or declare `grain " + std::string(body_.actor->name) + "`"));
+        return fail(
+            Diagnostic{Code::P0010, arguments.span, "only a grain can have reminders"}.suggest(
+                fmt::format("use `send_after`, or declare `grain {}`", body_.actor->name)));
     bool const reminds = name.text == "remind";
     Expr* what = nullptr;
     Expr* after = nullptr;
@@ -45,9 +47,9 @@ Expr* OwnActor::reminder(ast::Name name, CallArguments const& arguments)
     }
     if (!fits || !what || (reminds && !after))
         return fail(Diagnostic{Code::S2001, arguments.span,
-                               "`" + std::string(name.text) + "` is not understood"}
-                        .suggest(reminds ? "write `self.remind(\"name\", after: 5000)`, and "
-                                           "perhaps `every: 60000`"
+                               fmt::format("invalid arguments for `{}`", name.text)}
+                        .suggest(reminds ? "write `self.remind(\"name\", after: 5000)`, and add "
+                                           "`every: 60000` to repeat it"
                                          : "write `self.forget(\"name\")`"));
     if (!reminds)
         return intrinsic(Intrinsic::forget, {what}, scalar(TypeKind::void_), arguments.span);
@@ -72,9 +74,9 @@ Expr* OwnActor::old_field(ast::Name name, TypeRef expected)
 Expr* OwnActor::old_state_method(ast::Name name, CallArguments const& arguments)
 {
     if (name.text != "has")
-        return fail(Diagnostic{Code::S0002, name.span,
-                               "`old` has no function `" + std::string(name.text) + "`"}
-                        .suggest("read a field with `old.name`, or ask `old.has(\"name\")`"));
+        return fail(
+            Diagnostic{Code::S0002, name.span, fmt::format("`old` has no function `{}`", name.text)}
+                .suggest("read a field with `old.name`, or test for it with `old.has(\"name\")`"));
     if (arguments.written.size() != 1 || !arguments.written[0].value)
         return wrong_argument_count("`old.has`", 1, arguments.written.size(), arguments.span);
     return intrinsic(Intrinsic::old_has,

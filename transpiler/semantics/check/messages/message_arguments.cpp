@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -45,10 +46,10 @@ TypeRef Messages::protocol_of(TypeRef several, ast::Expr const* message, bool& r
         if (found) {
             reported = true;
             report(Diagnostic{Code::S0006, name.span,
-                              "`" + std::string(name.text) + "` is a message of " + show(found) +
-                                  " and of " + show(part)}
-                       .suggest("write the protocol in front: `" + to_string(found) + "." +
-                                std::string(name.text) + "`"));
+                              fmt::format("`{}` is a message of both {} and {}", name.text,
+                                          show(found), show(part))}
+                       .suggest(fmt::format("qualify it with its protocol: `{}.{}`",
+                                            to_string(found), name.text)));
             return nullptr;
         }
         found = part;
@@ -62,9 +63,9 @@ TypeRef Messages::protocol_of(TypeRef several, ast::Expr const* message, bool& r
             for (Case const& case_ : part->variants->cases)
                 names.push_back(case_.name);
         Diagnostic problem{Code::S2001, name.span,
-                           show(several) + " has no case `" + std::string(name.text) + "`"};
+                           fmt::format("{} has no case `{}`", show(several), name.text)};
         if (std::string const near{nearest_name(name.text, names)}; !near.empty())
-            problem.suggest("did you mean `" + near + "`?");
+            problem.suggest(fmt::format("did you mean `{}`?", near));
         report(std::move(problem));
     }
     return found;

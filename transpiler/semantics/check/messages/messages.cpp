@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/calls/argument_names.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -14,8 +15,9 @@ Expr* Messages::send(Expr* target, ast::Expr const* message, Span span, Intrinsi
         return error_node(span);
     }
     if (type->kind != TypeKind::structure || type->structure != environment_.builtins.actor_ref)
-        return fail(Diagnostic{Code::S0005, target->span,
-                               "only an actor can be sent a message, not " + show(type)});
+        return fail(Diagnostic{
+            Code::S0005, target->span,
+            fmt::format("a message can only be sent to an actor, found {}", show(type))});
     Expr* made = message_argument(type->arguments[0], message, false);
     TypeRef const result = scalar(how == Intrinsic::try_send ? TypeKind::boolean : TypeKind::void_);
     return intrinsic(how, {target, made}, result, span);
@@ -45,8 +47,8 @@ Expr* Messages::ask(Expr* target, CallArguments const& arguments)
                      find_naming_error("`ask`", {"message", "timeout"}, arguments.written))
             return fail(std::move(*problem));
         else
-            return fail(
-                Diagnostic{Code::S2001, arguments.span, "`ask` takes one message and `timeout:`"});
+            return fail(Diagnostic{Code::S2001, arguments.span,
+                                   "`ask` takes one message and an optional `timeout:`"});
     }
     if (!message || !message->value)
         return fail(Diagnostic{Code::S2001, arguments.span, "`ask` needs a message"});
@@ -64,9 +66,8 @@ Expr* Messages::ask(Expr* target, CallArguments const& arguments)
         if (construct.fields[static_cast<std::size_t>(reply)])
             return fail(Diagnostic{
                 Code::S2001, made->span,
-                "`ask` fills in the reply field `" +
-                    std::string(construct.case_->fields[static_cast<std::size_t>(reply)].name) +
-                    "` itself"}
+                fmt::format("`ask` fills in the reply field `{}` itself",
+                            construct.case_->fields[static_cast<std::size_t>(reply)].name)}
                             .suggest("leave it out, or use `send`"));
         reply_type =
             parts_.members
@@ -82,8 +83,8 @@ Expr* Messages::actor_method(Expr* receiver, ast::Name name, CallArguments const
 {
     auto one_message = [&](Intrinsic how) -> Expr* {
         if (arguments.written.size() != 1 || !arguments.written[0].value)
-            return wrong_argument_count("`" + std::string(name.text) + "`", 1,
-                                        arguments.written.size(), arguments.span);
+            return wrong_argument_count(quoted(name.text), 1, arguments.written.size(),
+                                        arguments.span);
         return send(receiver, arguments.written[0].value, arguments.span, how);
     };
     if (name.text == "send" || name.text == "tell")
@@ -119,20 +120,21 @@ Expr* Messages::reply_method(Expr* receiver, ast::Name name, CallArguments const
         bool const whole = given->kind == TypeKind::result;
         TypeRef const success = whole ? resolve(given->arguments[0]) : given;
         if (name.text == "fail" || success->kind != TypeKind::void_)
-            return fail(Diagnostic{Code::S2001, arguments.span,
-                                   "`reply." + std::string(name.text) + "` needs a value of type " +
-                                       show(inner)});
+            return fail(Diagnostic{
+                Code::S2001, arguments.span,
+                fmt::format("`reply.{}` needs a value of type {}", name.text, show(inner))});
         Expr* const nothing = unit(arguments.span);
         values.push_back(convert(
             Conversion::ok, whole ? convert(Conversion::ok, nothing, given) : nothing, reply_type));
     } else {
         if (arguments.written.size() != 1 || !arguments.written[0].value)
-            return wrong_argument_count("`" + std::string(name.text) + "`", 1,
-                                        arguments.written.size(), arguments.span);
+            return wrong_argument_count(quoted(name.text), 1, arguments.written.size(),
+                                        arguments.span);
         Expr* value = check(arguments.written[0].value, inner);
         if (name.text == "fail" && !is_error(value) && !is_error_type(resolve(value->type)))
-            return fail(Diagnostic{Code::S2001, value->span,
-                                   "`fail` needs an error, found " + show(value->type)});
+            return fail(
+                Diagnostic{Code::S2001, value->span,
+                           fmt::format("`fail` needs an error, found {}", show(value->type))});
         // `Reply[T ! E]`: the answer itself may be an error.
         bool const whole = name.text != "fail" && resolve(inner)->kind == TypeKind::result;
         Expr* coerced = parts_.coercions.try_coerce(value, whole ? inner : reply_type);

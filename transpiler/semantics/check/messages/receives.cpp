@@ -4,6 +4,7 @@
 #include "semantics/exhaustiveness/exhaustiveness.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -14,7 +15,8 @@ Stmt* Receives::receive(ast::Receive const& syntax, Want want)
     TypeRef const message = body_.actor ? body_.actor->message : nullptr;
     if (!message) {
         report(Diagnostic{Code::S0012, syntax.span, "`receive` needs a mailbox"}.note(
-            body_.actor ? "this actor takes no messages" : "only code inside an actor has one"));
+            body_.actor ? "this actor takes no messages"
+                        : "only code inside an actor has a mailbox"));
         return nullptr;
     }
     Expr* timeout = syntax.after ? parts_.expressions.check_time(syntax.after->timeout) : nullptr;
@@ -186,7 +188,8 @@ MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, TypeRef type, Wan
     }
     for (ast::Annotation const& annotation : syntax.annotations)
         report(Diagnostic{Code::P0010, annotation.span,
-                          "`@" + std::string(annotation.name.text) + "` means nothing here"});
+                          fmt::format("`@{}` is not allowed on an arm of a nested `receive`",
+                                      annotation.name.text)});
     return made;
 }
 

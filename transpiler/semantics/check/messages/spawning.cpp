@@ -6,6 +6,7 @@
 #include "semantics/program/substitute.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -44,7 +45,7 @@ Expr* Spawning::spawn(ast::Spawn const& expression)
             !is_callable_name(*body_.context.scope, name->name.text)) {
             parts_.calls.check_each(arguments);
             Diagnostic problem{Code::S0001, name->name.span,
-                               "undefined actor `" + std::string(name->name.text) + "`"};
+                               fmt::format("undefined actor `{}`", name->name.text)};
             suggest_nearest(
                 problem, name->name.text, names_where(*body_.context.scope, [](Symbol const& each) {
                     return each.kind == SymbolKind::actor || each.kind == SymbolKind::supervisor;
@@ -134,7 +135,7 @@ bool Spawning::instantiate_actor(ActorClass const& which, Span span, Substitutio
 {
     Actor& actor = *which.symbol.actor;
     if (!which.type_arguments.empty() && which.type_arguments.size() != actor.generics.size()) {
-        wrong_argument_count("`" + std::string(actor.name) + "[…]`", actor.generics.size(),
+        wrong_argument_count(fmt::format("`{}[…]`", actor.name), actor.generics.size(),
                              which.type_arguments.size(), span);
         return false;
     }
@@ -162,7 +163,7 @@ Expr* Spawning::actor_intrinsic(Intrinsic kind, ActorClass const& which,
     std::vector<TypeRef> chosen;
     if (!instantiate_actor(which, span, substitution, chosen))
         return error_node(span);
-    std::string const what = (actor.grain ? "grain `" : "actor `") + std::string(actor.name) + "`";
+    std::string const what = fmt::format("{} `{}`", actor.grain ? "grain" : "actor", actor.name);
     std::vector<Expr*> values =
         constructor_arguments(actor.parameters, arguments, what, span, substitution);
     TypeRef const message = actor.message
@@ -192,9 +193,8 @@ Expr* Spawning::grain_reference(ActorClass const& which, ast::List<ast::Argument
 Expr* Spawning::start_supervisor(Supervisor& supervisor, ast::List<ast::Argument> arguments,
                                  Span span)
 {
-    std::vector<Expr*> values =
-        constructor_arguments(supervisor.parameters, arguments,
-                              "supervisor `" + std::string(supervisor.name) + "`", span);
+    std::vector<Expr*> values = constructor_arguments(
+        supervisor.parameters, arguments, fmt::format("supervisor `{}`", supervisor.name), span);
     auto* made = intrinsic(Intrinsic::start_supervisor, std::move(values),
                            environment_.types.supervisor_ref(&supervisor), span);
     made->supervisor = &supervisor;

@@ -4,6 +4,7 @@
 #include "semantics/check/supervisors.hpp"
 #include "semantics/program/substitute.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -18,16 +19,17 @@ Expr* SupervisorCalls::supervisor_method(Expr* receiver, ast::Name name,
     std::string const full = "Supervisor." + std::string(name.text);
     auto const found = environment_.prelude.functions.find(full);
     if (found == environment_.prelude.functions.end())
-        return fail(Diagnostic{Code::S0001, name.span,
-                               "a supervisor has no method `" + std::string(name.text) + "`"}
-                        .suggest("it has `child`, `children`, `status`, `start_child`, "
-                                 "`stop_child` and `stop`"));
+        return fail(
+            Diagnostic{Code::S0001, name.span,
+                       fmt::format("a supervisor has no method `{}`", name.text)}
+                .suggest(
+                    "use `child`, `children`, `status`, `start_child`, `stop_child` or `stop`"));
     Function& function = *found->second.front();
     std::vector<Expr*> values{receiver};
     std::size_t const wanted = function.parameters.size();
     if (arguments.written.size() != wanted)
-        return wrong_argument_count("`" + std::string(name.text) + "`", wanted,
-                                    arguments.written.size(), arguments.span);
+        return wrong_argument_count(quoted(name.text), wanted, arguments.written.size(),
+                                    arguments.span);
     for (std::size_t at = 0; at < wanted; ++at)
         values.push_back(check_as(arguments.written[at].value, function.parameters[at]->type));
     return call_builtin(function, std::move(values), function.result, arguments.span);
@@ -67,11 +69,11 @@ Expr* SupervisorCalls::supervisor_child(Expr* receiver, CallArguments const& arg
                 environment_.types.variants(environment_.builtins.os_process));
         return intrinsic(Intrinsic::supervisor_child, {receiver, id}, type, arguments.span);
     }
-    Diagnostic problem{Code::S0001, id->span,
-                       "supervisor `" + std::string(supervisor.name) + "` has no child `" +
-                           std::string(as<Text>(*id).value) + "`"};
+    Diagnostic problem{
+        Code::S0001, id->span,
+        fmt::format("supervisor `{}` has no child `{}`", supervisor.name, as<Text>(*id).value)};
     if (std::string const near{nearest_name(as<Text>(*id).value, names)}; !near.empty())
-        problem.suggest("did you mean `" + near + "`?");
+        problem.suggest(fmt::format("did you mean `{}`?", near));
     return fail(std::move(problem));
 }
 
@@ -107,7 +109,7 @@ Expr* SupervisorCalls::start_child(Expr* receiver, CallArguments const& argument
         return made;
     }
     return fail(Diagnostic{Code::S0001, id->span,
-                           "supervisor `" + std::string(supervisor.name) + "` has no such pool"}
+                           fmt::format("supervisor `{}` has no such pool", supervisor.name)}
                     .suggest("declare one with `child Worker, kind: pool`"));
 }
 

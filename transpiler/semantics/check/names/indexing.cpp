@@ -3,6 +3,8 @@
 #include "semantics/advice/operand_help.hpp"
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 Expr* Members::index(ast::Index const& expression, TypeRef expected)
@@ -11,7 +13,7 @@ Expr* Members::index(ast::Index const& expression, TypeRef expected)
         return made;
     if (expression.arguments.size() != 1 || expression.arguments[0].type)
         return fail(
-            Diagnostic{Code::S0005, expression.span, "a value is indexed with one value or range"});
+            Diagnostic{Code::S0005, expression.span, "an index must be a single value or range"});
     if (!expression.optional)
         return index_of(check(expression.base), expression, expected);
     return parts_.errors.inside_option(*expression.base, expression.span, [&](Expr* value) {
@@ -54,10 +56,11 @@ Expr* Members::index_of(Expr* base, ast::Index const& expression, TypeRef expect
         found = scalar(TypeKind::u8);
     if (!found) {
         check(argument.value);
-        Diagnostic problem{Code::S0005, expression.span, show(type) + " cannot be indexed"};
+        Diagnostic problem{Code::S0005, expression.span,
+                           fmt::format("{} cannot be indexed", show(type))};
         bool const part =
             type->kind == TypeKind::tuple && argument.value->kind == ast::ExprKind::int_literal;
-        return fail(problem.suggest(part ? "write `.0` for the first part, `.1` for the second"
+        return fail(problem.suggest(part ? "write `.0` for the first element, `.1` for the second"
                                          : unwrap_help(type)));
     }
     auto* made = node<Index>(ExprKind::index, expression.span, found);
@@ -76,7 +79,7 @@ Expr* Members::slice_with_step(Expr* part, ast::Expr const* step)
         part = convert(Conversion::to_list, part, environment_.list(part->type->arguments[0]));
     if (part->type->structure != environment_.builtins.list)
         return fail(Diagnostic{Code::S0005, step->span,
-                               "a part of " + show(part->type) + " cannot be taken in steps"});
+                               fmt::format("{} cannot be sliced with a step", show(part->type))});
     return call_builtin(builtin_method(*environment_.builtins.list, "step_by"), {part, count},
                         part->type, part->span);
 }
@@ -91,7 +94,8 @@ Expr* Members::slice(Slice parts, TypeRef expected)
     bool const text = type->kind == TypeKind::structure &&
                       (type->structure == known.string || type->structure == known.bytes);
     if (!elements && !text)
-        return fail(Diagnostic{Code::S0005, parts.span, show(type) + " cannot be sliced"});
+        return fail(
+            Diagnostic{Code::S0005, parts.span, fmt::format("{} cannot be sliced", show(type))});
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     bool const view =
         type->kind == TypeKind::slice || (elements && wanted && wanted->kind == TypeKind::slice);

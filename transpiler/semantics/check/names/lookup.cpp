@@ -4,6 +4,7 @@
 #include "semantics/check/globals.hpp"
 #include "semantics/environment/library.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -35,7 +36,7 @@ Expr* Lookup::name(ast::NameExpr const& expression, TypeRef expected)
         return made;
     if (!library_of(name.text).empty())
         return fail(Diagnostic{Code::S2001, name.span,
-                               "`" + std::string(name.text) + "` is a module, not a value"});
+                               fmt::format("`{}` is a module, not a value", name.text)});
     return undefined(name, Role::value);
 }
 
@@ -58,7 +59,7 @@ Expr* Lookup::symbol_value(Symbol const& symbol, ast::Name name, TypeRef expecte
         check_global(environment_, *symbol.global);
         if (!symbol.global->type)
             return fail(Diagnostic{Code::S2002, name.span,
-                                   "`" + std::string(name.text) + "` needs its own value"}
+                                   fmt::format("the value of `{}` depends on itself", name.text)}
                             .at(symbol.span, "declared here"));
         auto* made = node<GlobalRef>(ExprKind::global, name.span, symbol.global->type);
         made->global = symbol.global;
@@ -68,14 +69,14 @@ Expr* Lookup::symbol_value(Symbol const& symbol, ast::Name name, TypeRef expecte
         if (symbol.actor->grain && symbol.actor->parameters.empty())
             return parts_.spawning.grain_reference({symbol, {}}, {}, name.span, false);
         return fail(Diagnostic{Code::S2001, name.span,
-                               "`" + std::string(name.text) + "` is an actor, not a value"}
-                        .suggest("start one with `spawn " + std::string(name.text) + "`"));
+                               fmt::format("`{}` is an actor, not a value", name.text)}
+                        .suggest(fmt::format("start one with `spawn {}`", name.text)));
     case SymbolKind::module:
         return fail(Diagnostic{Code::S2001, name.span,
-                               "`" + std::string(name.text) + "` is a module, not a value"});
+                               fmt::format("`{}` is a module, not a value", name.text)});
     default:
         return fail(Diagnostic{Code::S2001, name.span,
-                               "`" + std::string(name.text) + "` is a type, not a value"});
+                               fmt::format("`{}` is a type, not a value", name.text)});
     }
 }
 

@@ -1,6 +1,5 @@
 #include "semantics/check/names/members.hpp"
 
-#include "diagnostics/quoted.hpp"
 #include "semantics/advice/candidates.hpp"
 #include "semantics/advice/operand_help.hpp"
 #include "semantics/advice/untyped_parameters.hpp"
@@ -8,6 +7,7 @@
 #include "semantics/program/substitute.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -129,7 +129,7 @@ Expr* Members::element_of(Expr* base, ast::TupleIndex const& expression)
         return error_node(expression.span);
     if (type->kind != TypeKind::tuple || expression.index >= type->arguments.size())
         return fail(Diagnostic{Code::S0001, expression.span,
-                               show(type) + " has no element " + std::to_string(expression.index)});
+                               fmt::format("{} has no element {}", show(type), expression.index)});
     auto* made = node<TupleElement>(ExprKind::tuple_element, expression.span,
                                     type->arguments[expression.index]);
     made->base = base;
@@ -159,13 +159,17 @@ Expr* Members::no_member(Expr* base, ast::Name name)
         !methods.empty() && std::all_of(methods.begin(), methods.end(),
                                         [](Function const* method) { return method->is_static; });
     if (without_self)
-        return fail(Diagnostic{Code::S0001, name.span, quoted(name.text) + " has no `self`"}
-                        .suggest("call `" + to_string(type) + "." + std::string(name.text) + "(…)`")
+        return fail(Diagnostic{
+            Code::S0001, name.span,
+            fmt::format("`{}` has no `self` parameter, so it cannot be called on a value",
+                        name.text)}
+                        .suggest(fmt::format("call `{}.{}(…)`", to_string(type), name.text))
                         .at(methods.front()->span, "declared here"));
-    Diagnostic problem{Code::S0001, name.span,
-                       methods.empty() ? show(type) + " has no field or method " + quoted(name.text)
-                                       : quoted(name.text) + " is a method of " + show(type) +
-                                             "; call it with `()`"};
+    Diagnostic problem{
+        Code::S0001, name.span,
+        methods.empty()
+            ? fmt::format("{} has no field or method `{}`", show(type), name.text)
+            : fmt::format("`{}` is a method of {}; call it with `()`", name.text, show(type))};
     bool const actor =
         type->kind == TypeKind::structure && type->structure == environment_.builtins.actor_ref;
     TypeRef const protocol = actor ? type->arguments[0] : nullptr;
@@ -178,20 +182,19 @@ Expr* Members::no_member(Expr* base, ast::Name name)
     else if (Case const* message = protocol && protocol->kind == TypeKind::variants
                                        ? parts_.cases.find_case(protocol, name.text)
                                        : nullptr)
-        problem.suggest(
-            "messages are sent: `." + std::string(message->reply_field < 0 ? "send" : "ask") +
-            "(." + std::string(name.text) +
-            (message->fields.size() > (message->reply_field < 0 ? 0 : 1) ? "(…))`" : ")`"));
+        problem.suggest(fmt::format(
+            "to send this message, write `.{}(.{}{})`", message->reply_field < 0 ? "send" : "ask",
+            name.text, message->fields.size() > (message->reply_field < 0 ? 0 : 1) ? "(…)" : ""));
     else if (type->kind == TypeKind::void_ && begins_like_type(name.text))
-        problem.suggest("a line that begins with `.` goes on with the one before: write the type "
-                        "in front, `Type." +
-                        std::string(name.text) + "`");
+        problem.suggest(fmt::format(
+            "a line that begins with `.` continues the previous line; write `Type.{}` instead",
+            name.text));
     else if (actor && (name.text == "call" || name.text == "cast" || name.text == "tell"))
         problem.suggest(name.text == "call" ? "write `ask`" : "write `send`");
     else if (!near && name.text == "await")
         problem.suggest("write `await` before the call");
     else if (!near && actor && is_state(environment_.program, name.text))
-        problem.suggest("an actor keeps its state to itself: ask for it with a message");
+        problem.suggest("the state of an actor is private; ask for it with a message");
     parts_.narrowing.explain_null(problem, base);
     return fail(std::move(problem));
 }

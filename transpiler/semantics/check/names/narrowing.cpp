@@ -2,6 +2,7 @@
 
 #include "semantics/check/body/parts.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -90,12 +91,12 @@ void Narrowing::explain_null(Diagnostic& problem, Expr const* value) const
         return;
     Local const* local = as<LocalRef>(*value).local;
     if (NullTests::Test const* test = body_.null_tests.invalidated_test(local))
-        problem.at(test->span, "`" + std::string(local->name) + "` was tested against null, but " +
-                                   std::string(test->reason));
+        problem.at(test->span,
+                   fmt::format("`{}` was tested against null, but {}", local->name, test->reason));
     else if (body_.null_tests.shared(local))
-        problem.note("`" + std::string(local->name) +
-                     "` may be changed by a function that captured it, so testing it does not "
-                     "help");
+        problem.note(fmt::format("`{}` may be changed through a closure or a reference, so a null "
+                                 "test does not unwrap it",
+                                 local->name));
 }
 
 } // namespace janus::semantics

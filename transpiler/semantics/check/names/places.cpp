@@ -5,6 +5,7 @@
 #include "semantics/program/places.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -53,15 +54,15 @@ void Places::require_place(Expr* receiver, ast::Name method, Span span)
     Expr const* const base = &variable_of(*receiver);
     if (base->kind == ExprKind::global && !as<GlobalRef>(*base).global->mutable_) {
         report(Diagnostic{Code::S0004, receiver->span,
-                          "`" + std::string(method.text) + "` changes a module-level `let`"}
+                          fmt::format("`{}` changes a module-level `let`", method.text)}
                    .suggest("declare it with `var`"));
     } else if (base->kind != ExprKind::global && base->kind != ExprKind::call) {
         report(Diagnostic{Code::S0004, span,
-                          "`" + std::string(method.text) + "` would change a value nobody keeps"}
+                          fmt::format("`{}` would change a temporary value", method.text)}
                    .suggest("put the value into a `var` first"));
     } else if (base->kind == ExprKind::call) {
         report(Diagnostic{Code::S0004, span,
-                          "`" + std::string(method.text) + "` would change a copy that is dropped"}
+                          fmt::format("`{}` would change a copy that is dropped", method.text)}
                    .suggest("put the value into a `var` first"));
     }
 }
@@ -106,13 +107,13 @@ bool Places::check_assignable(Expr* target, Span span)
                         [&](Local const* state) { return state->name == name; });
         return report_immutable(
             environment_, *local,
-            Diagnostic{Code::S0004, span, "cannot assign to immutable binding `" + name + "`"}
-                .suggest(hides_state ? "it hides the state `" + name +
-                                           "`: call it something else, as in `" + name + ": new_" +
-                                           name + "`"
-                         : local->kind == LocalKind::parameter
-                             ? "put the value into a `var` of its own"
-                             : "declare it with `var`"));
+            Diagnostic{Code::S0004, span,
+                       fmt::format("cannot assign to immutable binding `{}`", name)}
+                .suggest(hides_state ? fmt::format("this binding shadows the state field `{0}`; "
+                                                   "rename it, as in `{0}: new_{0}`",
+                                                   name)
+                         : local->kind == LocalKind::parameter ? "copy the parameter into a `var`"
+                                                               : "declare it with `var`"));
     }
     Expr const* const base = &variable_of(*target);
     if (base->kind == ExprKind::global) {
@@ -125,12 +126,12 @@ bool Places::check_assignable(Expr* target, Span span)
         if (global.mutable_ || (target != base && of_script))
             return true;
         report(Diagnostic{Code::S0004, span,
-                          "cannot assign to immutable binding `" + std::string(global.name) + "`"}
+                          fmt::format("cannot assign to immutable binding `{}`", global.name)}
                    .suggest("declare it with `var`")
                    .at(global.span, "declared here"));
         return false;
     }
-    report(Diagnostic{Code::P0014, span, "this is not a place that can be assigned to"});
+    report(Diagnostic{Code::P0014, span, "cannot assign to this expression"});
     return false;
 }
 

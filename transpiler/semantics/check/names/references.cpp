@@ -5,6 +5,7 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/program/places.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -43,14 +44,14 @@ Expr* Places::referenced_place(ast::Expr const* written, TypeRef type)
             (base->kind == TypeKind::structure && base->structure == environment_.builtins.list);
         if (!elements)
             return fail(Diagnostic{Code::P0014, written->span,
-                                   "an element of " + show(base) + " cannot be borrowed"}
+                                   fmt::format("an element of {} cannot be borrowed", show(base))}
                             .suggest("read it into a `var`, and write it back"));
     }
     if (type && !inference_.unify(place->type, type))
-        return fail(
-            Diagnostic{Code::S2001, written->span,
-                       "expected a place of type " + show(type) + ", found " + show(place->type)}
-                .note("a `&mut` reference is never converted"));
+        return fail(Diagnostic{
+            Code::S2001, written->span,
+            fmt::format("expected a variable of type {}, found {}", show(type), show(place->type))}
+                        .note("a `&mut` reference is never converted"));
     if (!check_assignable(place, written->span))
         return error_node(written->span);
     parts_.narrowing.forget_null_test(*place);
@@ -68,14 +69,13 @@ Expr* Places::reference_argument(ast::Expr const* written, TypeRef type, std::st
     Expr* value = check(written, type);
     if (is_error(value))
         return value;
-    Diagnostic problem{Code::S2001, written->span,
-                       (parameter.empty() ? "this" : "`" + std::string(parameter) + "`") +
-                           std::string(" is a `&mut` parameter")};
+    Diagnostic problem{
+        Code::S2001, written->span,
+        fmt::format("{} is a `&mut` parameter", parameter.empty() ? "this" : quoted(parameter))};
     if (name)
-        problem.suggest("lend the variable: `&mut " + std::string(name->name.text) + "`");
+        problem.suggest(fmt::format("borrow the variable: `&mut {}`", name->name.text));
     else
-        problem.suggest("it needs a variable: put the value into a `var` and write `&mut` before "
-                        "its name");
+        problem.suggest("put the value into a `var`, and pass that variable with `&mut`");
     return fail(std::move(problem));
 }
 
@@ -100,9 +100,10 @@ Stmt* Places::let_reference(ast::Let const& syntax)
     auto* made = statement_node<Let>(StmtKind::let, syntax.span);
     made->value = referenced_place(operand, declared);
     if (is_inside_option(*made->value))
-        made->value = fail(Diagnostic{Code::P0014, operand->span,
-                                      "this is gone when the variable around it becomes null"}
-                               .suggest("lend it to a function, or copy it and write it back"));
+        made->value = fail(
+            Diagnostic{Code::P0014, operand->span,
+                       "this reference would dangle if the enclosing option became null"}
+                .suggest("pass it directly to a function, or copy the value and write it back"));
     made->local = declare(path->path[0].text, path->path[0].span, made->value->type, true);
     made->local->reference = true;
     made->local->stands_for = made->value;

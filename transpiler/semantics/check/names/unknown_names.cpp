@@ -1,12 +1,12 @@
 // Names that nobody declared, and the advice about them.
 #include "semantics/check/names/lookup.hpp"
 
-#include "diagnostics/quoted.hpp"
 #include "semantics/advice/candidates.hpp"
 #include "semantics/advice/foreign_words.hpp"
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -29,7 +29,8 @@ static bool is_rebound(ModuleScope const& scope, std::string_view name, Diagnost
     if (rebound == scope.rebound.end())
         return false;
     problem.at(rebound->second, "bound for the second time here")
-        .suggest("functions see what a script binds once: rename one of the two");
+        .suggest("a function can only use a name that the script binds once; rename one of the "
+                 "bindings");
     return true;
 }
 
@@ -66,48 +67,48 @@ Expr* Lookup::undefined(ast::Name name, Role role)
         return error_node(name.span);
     if (name.text == "_") {
         environment_.unsupported(name.span, "`_` as a value",
-                                 "write the closure out: `|value| value + 1`");
+                                 "write an explicit closure: `|value| value + 1`");
         return error_node(name.span);
     }
     // Types that are written like functions: `i64("3")`, `string(3)`.
     if (call && name.text.front() >= 'a')
         if (TypeRef const type = types().find_named(name.text, {}, name.span))
             return fail(
-                Diagnostic{Code::S0002, name.span, quoted(name.text) + " is a type, not a function"}
+                Diagnostic{Code::S0002, name.span,
+                           fmt::format("`{}` is a type, not a function", name.text)}
                     .suggest(type == environment_.string()
-                                 ? "write `$\"{…}\"` to make text of it"
-                                 : "convert a number with `as " + std::string(name.text) + "`"));
+                                 ? "to convert a value to a string, write `$\"{value}\"`"
+                                 : fmt::format("convert a number with `as {}`", name.text)));
     Names const own = names_here(call);
     Names names =
         call ? callable_names(*body_.context.scope) : value_names(*body_.context.scope, name.text);
-    Diagnostic problem{call ? Code::S0002 : Code::S0001, name.span,
-                       (call ? "undefined function " : "undefined identifier ") +
-                           quoted(name.text)};
+    Diagnostic problem{
+        call ? Code::S0002 : Code::S0001, name.span,
+        fmt::format("undefined {} `{}`", call ? "function" : "identifier", name.text)};
     if (name.text == "self" && body_.context.self && !body_.actor)
         return fail(problem.suggest("write `self` as the first parameter"));
     if (is_member(environment_, body_.context.self, name.text)) {
-        std::string const written = "write `self." + std::string(name.text) + "`";
-        return fail(problem.suggest(body_.scopes.find("self")
-                                        ? written
-                                        : written + ", with `self` as the first parameter"));
+        std::string_view const also =
+            body_.scopes.find("self") ? "" : ", with `self` as the first parameter";
+        return fail(problem.suggest(fmt::format("write `self.{}`{}", name.text, also)));
     }
     if (is_rebound(*body_.context.scope, name.text, problem))
         return fail(std::move(problem));
     if (!call && is_callable_name(*body_.context.scope, name.text))
         return fail(
-            Diagnostic{Code::S0001, name.span, quoted(name.text) + " is not a value"}.suggest(
-                "call it: `" + std::string(name.text) + "(…)`"));
+            Diagnostic{Code::S0001, name.span, fmt::format("`{}` is not a value", name.text)}
+                .suggest(fmt::format("call it: `{}(…)`", name.text)));
     problem.note(call ? "no function with this name is in scope"
                       : "no binding with this name is in scope");
     if (std::string const near{nearest_name(name.text, own, names)}; !near.empty()) {
-        problem.suggest("did you mean `" + near + "`?", near);
+        problem.suggest(fmt::format("did you mean `{}`?", near), near);
         if (Local const* local = body_.scopes.find(near))
-            problem.at(local->span, "`" + near + "` bound here");
+            problem.at(local->span, fmt::format("`{}` bound here", near));
     } else if (std::string_view const advice = advice_for(name.text); !advice.empty()) {
         problem.suggest(std::string(advice));
     } else if (role == Role::target) {
-        problem.suggest("declare it: `let " + std::string(name.text) + " = …`" +
-                        (body_.actor ? ", or as a `var` of the actor" : ""));
+        problem.suggest(fmt::format("declare it: `let {} = …`{}", name.text,
+                                    body_.actor ? ", or as a `var` of the actor" : ""));
     }
     return fail(std::move(problem));
 }
@@ -118,8 +119,9 @@ Expr* Lookup::no_function_of_module(ModuleScope const& module, ast::Name name)
     for (auto const& [known, overloads] : module.functions)
         if (overloads.front()->visible || !module.uses_visibility)
             names.push_back(known);
-    Diagnostic problem{Code::S0002, name.span,
-                       "module `" + module_name(module) + "` has no function " + quoted(name.text)};
+    Diagnostic problem{
+        Code::S0002, name.span,
+        fmt::format("module `{}` has no function `{}`", module_name(module), name.text)};
     suggest_nearest(problem, name.text, names);
     return fail(std::move(problem));
 }
@@ -135,8 +137,9 @@ Expr* Lookup::no_value_of_module(ModuleScope const& module, ast::Name name)
     for (auto const& [known, overloads] : module.functions)
         if (overloads.front()->visible || !module.uses_visibility)
             names.push_back(known);
-    Diagnostic problem{Code::S0001, name.span,
-                       "module `" + module_name(module) + "` has no " + quoted(name.text)};
+    Diagnostic problem{
+        Code::S0001, name.span,
+        fmt::format("module `{}` has no member `{}`", module_name(module), name.text)};
     suggest_nearest(problem, name.text, names);
     return fail(std::move(problem));
 }

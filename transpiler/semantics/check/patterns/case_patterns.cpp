@@ -4,6 +4,7 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -52,9 +53,8 @@ bool CasePatterns::check_names_type(ast::Path path, TypeRef type, std::string_vi
         return false;
     }
     std::string_view const found = owner.variants ? owner.variants->name : owner.structure->name;
-    parts_.patterns.report_mismatch(name.span, "expected " + std::string(what) + " of " +
-                                                   show(type) + ", found one of `" +
-                                                   std::string(found) + "`");
+    parts_.patterns.report_mismatch(
+        name.span, fmt::format("expected {0} of {1}, found {0} of `{2}`", what, show(type), found));
     return false;
 }
 
@@ -149,7 +149,8 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
         report_no_case(syntax, type);
         return path_pattern(syntax, environment_.error_type(), mutable_bindings);
     }
-    parts_.patterns.report_mismatch(syntax.span, "a pattern for a case cannot match " + show(type));
+    parts_.patterns.report_mismatch(syntax.span,
+                                    fmt::format("a case pattern cannot match {}", show(type)));
     return path_pattern(syntax, environment_.error_type(), mutable_bindings); // for the names in it
 }
 
@@ -158,13 +159,14 @@ void CasePatterns::report_no_case(ast::PathPattern const& syntax, TypeRef type)
     TypeRef const scrutinee = resolve(type);
     ast::Name const last = syntax.path.back();
     Diagnostic problem{Code::S5003, last.span,
-                       show(type) + " has no case `" + std::string(last.text) + "`"};
+                       fmt::format("{} has no case `{}`", show(type), last.text)};
     if (!suggest_nearest(problem, last.text, case_names(scrutinee)) && syntax.positional &&
         !begins_like_type(last.text))
-        problem.suggest("several statements of an arm need `do … end`");
+        problem.suggest("if the previous arm has several statements, put them in `do … end`");
     else if (syntax.path.size() > 1 && scrutinee->variants == environment_.builtins.ask_error)
-        problem.suggest("an error of the actor is known here by its name: `e when e == " +
-                        std::string(syntax.path.front().text) + "." + std::string(last.text) + "`");
+        problem.suggest(
+            fmt::format("match an error from the actor's handler with a guard: `e when e == {}.{}`",
+                        syntax.path.front().text, last.text));
     if (scrutinee->variants)
         problem.at(scrutinee->variants->span, "declared here");
     if (!body_.context.scope->is_poisoned(last.text))
@@ -186,8 +188,9 @@ Pattern* CasePatterns::error_pattern(ast::PathPattern const& syntax, TypeRef typ
         return made;
     }
     std::string const name(syntax.path.back().text);
-    report(Diagnostic{Code::S5003, syntax.span, "nothing here says whose case `" + name + "` is"}
-               .suggest("write the error in front: `SomeError." + name + "`"));
+    report(Diagnostic{Code::S5003, syntax.span,
+                      fmt::format("cannot infer which error type `{}` belongs to", name)}
+               .suggest(fmt::format("qualify it with its type: `SomeError.{}`", name)));
     return path_pattern(syntax, environment_.error_type(), mutable_bindings);
 }
 
@@ -223,10 +226,10 @@ Pattern* CasePatterns::protocol_pattern(ast::PathPattern const& syntax, TypeRef 
             continue;
         if (found) {
             report(Diagnostic{Code::S0006, syntax.span,
-                              "`" + std::string(last.text) + "` is a message of " + show(found) +
-                                  " and of " + show(part)}
-                       .suggest("write the protocol in front: `" + to_string(found) + "." +
-                                std::string(last.text) + "`"));
+                              fmt::format("`{}` is a message of both {} and {}", last.text,
+                                          show(found), show(part))}
+                       .suggest(fmt::format("qualify it with its protocol: `{}.{}`",
+                                            to_string(found), last.text)));
             path_pattern(syntax, found, mutable_bindings); // for the names in it
             return parts_.patterns.wildcard(syntax.span, environment_.error_type());
         }
@@ -246,7 +249,7 @@ Pattern* CasePatterns::wrapper_pattern(ast::PathPattern const& syntax, TypeRef t
     bool const option = scrutinee->kind == TypeKind::option;
     if (option != (name == "Some" || name == "None")) {
         parts_.patterns.report_mismatch(syntax.span,
-                                        "`" + std::string(name) + "` cannot match " + show(type));
+                                        fmt::format("`{}` cannot match {}", name, show(type)));
         return path_pattern(syntax, environment_.error_type(), mutable_bindings);
     }
     if (name == "None")
@@ -257,7 +260,7 @@ Pattern* CasePatterns::wrapper_pattern(ast::PathPattern const& syntax, TypeRef t
     TypeRef const inner = scrutinee->arguments[name == "Err" ? 1 : 0];
     auto* made = pattern_node<ManyPattern>(kind, syntax.span, type);
     if (syntax.elements.size() > 1) {
-        parts_.patterns.report_mismatch(syntax.span, "`" + std::string(name) + "` holds one value");
+        parts_.patterns.report_mismatch(syntax.span, fmt::format("`{}` holds one value", name));
         return path_pattern(syntax, environment_.error_type(), mutable_bindings);
     }
     made->elements = list(std::vector<Pattern*>{

@@ -1,8 +1,10 @@
 #include "semantics/check/patterns/case_patterns.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/plural.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -41,7 +43,7 @@ NodeList<Pattern*> CasePatterns::field_patterns(ast::List<ast::FieldPattern> wri
         auto const found = std::find(names.begin(), names.end(), field.name.text);
         if (found == names.end()) {
             Diagnostic problem{Code::S5003, field.name.span,
-                               owner.name + " has no field `" + std::string(field.name.text) + "`"};
+                               fmt::format("{} has no field `{}`", owner.name, field.name.text)};
             suggest_nearest(problem, field.name.text, names);
             if (!body_.context.scope->is_poisoned(field.name.text))
                 report(problem.at(owner.span, "declared here"));
@@ -72,9 +74,8 @@ Pattern* CasePatterns::case_pattern(ast::PathPattern const& syntax, TypeRef type
             break;
         if (next >= elements.size()) {
             report(Diagnostic{Code::S5003, element->span,
-                              "case `" + std::string(case_.name) + "` holds " +
-                                  std::to_string(case_.fields.size()) + " value" +
-                                  (case_.fields.size() == 1 ? "" : "s")}
+                              fmt::format("case `{}` holds {}", case_.name,
+                                          count_with_noun(case_.fields.size(), "value"))}
                        .at(case_.span, "declared here"));
             parts_.patterns.pattern(element, environment_.error_type(), mutable_bindings);
             continue;
@@ -83,7 +84,7 @@ Pattern* CasePatterns::case_pattern(ast::PathPattern const& syntax, TypeRef type
             element, parts_.members.field_type(owner, case_.fields[next]), mutable_bindings);
         ++next;
     }
-    FieldOwner whole{"case `" + std::string(case_.name) + "`", case_.span, owner, {}};
+    FieldOwner whole{fmt::format("case `{}`", case_.name), case_.span, owner, {}};
     for (Field const& field : case_.fields)
         whole.fields.push_back(&field);
     made->elements = field_patterns(syntax.fields, whole, std::move(elements), mutable_bindings);
@@ -96,13 +97,14 @@ Pattern* CasePatterns::struct_pattern(ast::List<ast::FieldPattern> fields, TypeR
     TypeRef const owner = resolve(type);
     if (owner->kind != TypeKind::structure || owner->structure->builtin) {
         if (owner->kind != TypeKind::error)
-            parts_.patterns.report_mismatch(span, "a pattern of fields cannot match " + show(type));
+            parts_.patterns.report_mismatch(
+                span, fmt::format("a struct pattern cannot match {}", show(type)));
         bind_names(fields, mutable_bindings);
         return parts_.patterns.wildcard(span, environment_.error_type());
     }
     Struct& structure = *owner->structure;
     auto* made = pattern_node<StructPattern>(PatternKind::structure, span, type);
-    FieldOwner whole{"struct `" + std::string(structure.name) + "`", structure.span, owner, {}};
+    FieldOwner whole{fmt::format("struct `{}`", structure.name), structure.span, owner, {}};
     for (Field const& field : structure.fields)
         whole.fields.push_back(&field);
     std::vector<Pattern*> elements(structure.fields.size(), nullptr);

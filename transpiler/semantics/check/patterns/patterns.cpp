@@ -4,6 +4,7 @@
 #include "semantics/exhaustiveness/pattern_literals.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -35,9 +36,9 @@ Local* Patterns::bind_name(std::string_view name, Span span, TypeRef type, bool 
     if (!among) {
         for (Local const* earlier : bound_)
             if (earlier->name == name)
-                report(Diagnostic{Code::S0008, span,
-                                  "the pattern binds `" + std::string(name) + "` twice"}
-                           .at(earlier->span, "first bound here"));
+                report(
+                    Diagnostic{Code::S0008, span, fmt::format("the pattern binds `{}` twice", name)}
+                        .at(earlier->span, "first bound here"));
         Local* const made = declare(name, span, type, mutable_);
         if (reading_pattern_)
             bound_.push_back(made);
@@ -53,14 +54,14 @@ Local* Patterns::bind_name(std::string_view name, Span span, TypeRef type, bool 
         among->seen.push_back(local);
         if (!inference_.unify(local->type, type))
             report(Diagnostic{Code::S5003, span,
-                              "`" + std::string(name) + "` is " + show(type) + " here and " +
-                                  show(local->type) + " in another alternative"}
-                       .at(local->span, "the other one"));
+                              fmt::format("`{}` is {} here but {} in another alternative", name,
+                                          show(type), show(local->type))}
+                       .at(local->span, "first bound here"));
         return local;
     }
-    report(Diagnostic{Code::S5003, span,
-                      "`" + std::string(name) + "` is not bound by every alternative"}
-               .suggest("use `_` where the value does not matter"));
+    report(
+        Diagnostic{Code::S5003, span, fmt::format("`{}` is not bound by every alternative", name)}
+            .suggest("use `_` where the value does not matter"));
     return declare(name, span, type, mutable_);
 }
 
@@ -80,10 +81,9 @@ Pattern* Patterns::either_pattern(ast::ManyPattern const& syntax, TypeRef type,
             bool const bound =
                 std::find(names.seen.begin(), names.seen.end(), local) != names.seen.end();
             if (!names.first && !bound)
-                report(
-                    Diagnostic{Code::S5003, alternative->span,
-                               "this alternative does not bind `" + std::string(local->name) + "`"}
-                        .at(local->span, "bound here"));
+                report(Diagnostic{Code::S5003, alternative->span,
+                                  fmt::format("this alternative does not bind `{}`", local->name)}
+                           .at(local->span, "bound here"));
         }
         names.first = false;
     }
@@ -130,8 +130,9 @@ Pattern* Patterns::part_of_pattern(ast::Pattern const* syntax, TypeRef type, boo
         TypeRef const among = matched_type(resolve(type));
         if (among->kind == TypeKind::structure || among->kind == TypeKind::variants ||
             among->kind == TypeKind::tuple || among->kind == TypeKind::boolean)
-            return report_mismatch(syntax->span,
-                                   "a range is of numbers or characters, not of " + show(among));
+            return report_mismatch(
+                syntax->span,
+                fmt::format("a range pattern matches numbers or characters, not {}", show(among)));
         auto* made = pattern_node<LiteralPattern>(PatternKind::range, syntax->span, type);
         made->value = check_as(range.low, type);
         made->high = check_as(range.high, type);
@@ -149,7 +150,8 @@ Pattern* Patterns::part_of_pattern(ast::Pattern const* syntax, TypeRef type, boo
     case Kind::rest:
         if (resolve(type)->kind == TypeKind::error)
             break;
-        return report_mismatch(syntax->span, "`..` stands inside a list, tuple or field pattern");
+        return report_mismatch(syntax->span,
+                               "`..` is only allowed inside a list, tuple or struct pattern");
     case Kind::bits:
         return bits_pattern(ast::as<ast::BitsPattern>(*syntax), type, mutable_bindings);
     case Kind::error:
@@ -163,7 +165,7 @@ Pattern* Patterns::literal_pattern(ast::LiteralPattern const& syntax, TypeRef ty
     TypeRef const scrutinee = resolve(type);
     if (syntax.value->kind == ast::ExprKind::null_literal) {
         if (scrutinee->kind != TypeKind::option && scrutinee->kind != TypeKind::error)
-            return report_mismatch(syntax.span, show(type) + " is never null");
+            return report_mismatch(syntax.span, fmt::format("{} is never null", show(type)));
         return pattern_node<Pattern>(PatternKind::none, syntax.span, type);
     }
     if (scrutinee->kind == TypeKind::option) {
@@ -178,8 +180,8 @@ Pattern* Patterns::literal_pattern(ast::LiteralPattern const& syntax, TypeRef ty
     Expr* value = check(syntax.value, type);
     made->value = parts_.coercions.try_coerce(value, type);
     if (!made->value)
-        return report_mismatch(syntax.span, "expected a pattern of type " + show(type) +
-                                                ", found " + show(value->type));
+        return report_mismatch(syntax.span, fmt::format("expected a pattern of type {}, found {}",
+                                                        show(type), show(value->type)));
     return made;
 }
 

@@ -3,7 +3,9 @@
 #include "semantics/check/patterns/patterns.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/plural.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -26,8 +28,10 @@ Pattern* Patterns::many_pattern(ast::ManyPattern const& syntax, TypeRef type, bo
     if (scrutinee->kind != TypeKind::tuple ||
         scrutinee->arguments.size() != syntax.elements.size()) {
         if (scrutinee->kind != TypeKind::error)
-            report_mismatch(syntax.span, "a pattern of " + std::to_string(syntax.elements.size()) +
-                                             " elements cannot match " + show(type));
+            report_mismatch(syntax.span,
+                            fmt::format("a tuple pattern with {} cannot match {}",
+                                        count_with_noun(syntax.elements.size(), "element"),
+                                        show(type)));
         for (ast::Pattern const* element : syntax.elements)
             pattern(element, environment_.error_type(), mutable_bindings);
         return wildcard(syntax.span, environment_.error_type());
@@ -46,7 +50,7 @@ Pattern* Patterns::list_pattern(ast::ManyPattern const& syntax, TypeRef type, bo
     TypeRef element = parts_.literals.list_element(type);
     if (!element) {
         if (resolve(type)->kind != TypeKind::error)
-            report_mismatch(syntax.span, "a list pattern cannot match " + show(type));
+            report_mismatch(syntax.span, fmt::format("a list pattern cannot match {}", show(type)));
         type = element = environment_.error_type();
     }
     auto* made = pattern_node<ListPattern>(PatternKind::list, syntax.span, type);
@@ -55,7 +59,8 @@ Pattern* Patterns::list_pattern(ast::ManyPattern const& syntax, TypeRef type, bo
     for (ast::Pattern const* part : syntax.elements) {
         if (auto const* rest = ast::get_if<ast::RestPattern>(part)) {
             if (made->has_rest)
-                report(Diagnostic{Code::S5003, part->span, "a list pattern has one `..`"});
+                report(
+                    Diagnostic{Code::S5003, part->span, "a list pattern can have only one `..`"});
             made->has_rest = true;
             if (rest->name)
                 made->rest = bind_name(rest->name.text, rest->name.span, type, mutable_bindings,
@@ -101,24 +106,26 @@ Pattern* Patterns::bits_pattern(ast::BitsPattern const& syntax, TypeRef type, bo
                                : bind_name(part.name.text, part.name.span, taken, mutable_bindings,
                                            alternatives_);
         if (made->has_rest) {
-            refuse(part.name.span, "nothing is left here: `...` takes all other bytes");
+            refuse(part.name.span, "nothing can follow `...`, which matches all remaining bytes");
         } else if (!part.width) {
             made->has_rest = true;
             made->rest = local;
         } else {
             std::int64_t const width = width_of(*part.width);
             if (width == 0 || width > max_bit_width)
-                refuse(part.width->span, "a number has 1 to 64 bits");
+                refuse(part.width->span, "the width must be between 1 and 64 bits");
             total += width;
             parts.push_back({local, width, constant});
         }
     }
     if (fits && total % 8 != 0)
         refuse(syntax.span,
-               "these are " + std::to_string(total) + " bits, which is no whole number of bytes");
+               fmt::format("the widths add up to {} bits, which is not a whole number of bytes",
+                           total));
     TypeRef const scrutinee = resolve(type);
     if (scrutinee != bytes && scrutinee->kind != TypeKind::error)
-        return report_mismatch(syntax.span, "a bit pattern takes `Bytes` apart, not " + show(type));
+        return report_mismatch(syntax.span,
+                               fmt::format("a bit pattern matches `Bytes`, not {}", show(type)));
     made->parts = list(parts);
     return fits ? made : wildcard(syntax.span, environment_.error_type());
 }

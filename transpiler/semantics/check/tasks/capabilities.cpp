@@ -3,6 +3,8 @@
 #include "semantics/check/tasks/contexts.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 namespace {
@@ -11,7 +13,7 @@ std::string listed(std::vector<std::string_view> const& capabilities)
 {
     std::string text;
     for (std::string_view const one : capabilities)
-        text += (text.empty() ? "`." : ", `.") + std::string(one) + "`";
+        text += fmt::format("{}`.{}`", text.empty() ? "" : ", ", one);
     return text;
 }
 
@@ -71,19 +73,20 @@ void Contexts::require(Function const& callee, CapabilityFacts const& facts, Spa
         where && callee.context ? evaluate(where, callee.context->name, facts) : Truth::yes;
     if (holds != Truth::yes)
         for_each_proof(where, true, [&](ast::Name, std::string_view one) { need(one); });
-    std::string const name = "`" + std::string(callee.name) + "`";
     if (holds == Truth::no || !missing.empty())
-        report(Diagnostic{Code::S0101, call,
-                          name + " needs " + (missing.empty() ? "more" : listed(missing)) +
-                              ", which this context does not have"}
-                   .at(callee.span, "declared here"));
+        report(
+            Diagnostic{Code::S0101, call,
+                       fmt::format("`{}` needs {}, which this context does not have", callee.name,
+                                   missing.empty() ? "further capabilities" : listed(missing))}
+                .at(callee.span, "declared here"));
     else if ((holds == Truth::unknown || !unknown.empty()) && !can_report_denial(callee))
         report(Diagnostic{Code::S3001, call,
-                          name + " needs " + (unknown.empty() ? "more" : listed(unknown)) +
-                              ", which this context may not have"}
-                   .note("a function that returns an error union reports it as `CapabilityDenied`")
-                   .suggest(
-                       "ask first: `if ctx.has(…) do`, or require it: `with ctx where ctx.has(…)`")
+                          fmt::format("`{}` needs {}, which this context may not have", callee.name,
+                                      unknown.empty() ? "further capabilities" : listed(unknown))}
+                   .note("a function that returns an error union can fail with `CapabilityDenied` "
+                         "instead")
+                   .suggest("check first with `if ctx.has(…) do`, or require it with `with ctx "
+                            "where ctx.has(…)`")
                    .at(callee.span, "declared here"));
 }
 
@@ -149,8 +152,8 @@ Expr* Contexts::method(Expr* receiver, ast::Name name, CallArguments const& argu
     auto const names = capability_names(arguments.written);
     if (!names || arguments.written.empty())
         return fail(Diagnostic{Code::S2001, arguments.span,
-                               "`" + std::string(name.text) + "` takes names of capabilities"}
-                        .suggest("write `" + std::string(name.text) + "(.fs_read)`"));
+                               fmt::format("`{}` takes the names of capabilities", name.text)}
+                        .suggest(fmt::format("write `{}(.fs_read)`", name.text)));
     for (ast::Argument const& argument : arguments.written)
         warn_of_misspelt_capability(environment_,
                                     ast::as<ast::Literal>(*argument.value).path[0].text,

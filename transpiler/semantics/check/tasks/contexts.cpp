@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -118,10 +119,12 @@ Expr* Contexts::check_with_context(ast::WithContext const& syntax,
     if (taken)
         return made;
     pending_contexts_.pop_back();
-    return is_error(made) ? made
-                          : fail(Diagnostic{Code::S2001, syntax.context->span,
-                                            "this call does not take a context"}
-                                     .note("a function asks for one `with ctx` behind its result"));
+    return is_error(made)
+               ? made
+               : fail(
+                     Diagnostic{Code::S2001, syntax.context->span,
+                                "this call does not take a context"}
+                         .note("a function takes a context if `with ctx` follows its result type"));
 }
 
 Expr* Contexts::root(Span span)
@@ -153,10 +156,12 @@ Expr* Contexts::surrounding(Function const& callee, Span call)
         return local_ref(as<LocalRef>(*enclosing_.back()).local, call);
     if (is_entry_point())
         return root(call);
-    std::string const name = "`" + std::string(callee.name) + "`";
     return fail(
-        Diagnostic{Code::S0101, call, name + " needs a context, and there is none here"}
-            .suggest("declare the function around it `with ctx`, or call " + name + " `with` one")
+        Diagnostic{Code::S0101, call,
+                   fmt::format("`{}` needs a context, and there is none here", callee.name)}
+            .suggest(fmt::format(
+                "declare the enclosing function `with ctx`, or pass a context: `{}(…) with ctx`",
+                callee.name))
             .at(callee.span, "declared here"));
 }
 
@@ -188,8 +193,10 @@ Expr* Contexts::argument(Function const& callee, Span call)
         Truth const holds = evaluate(written->where, name ? name->name.text : "", facts);
         if (holds != Truth::yes)
             report(Diagnostic{holds == Truth::no ? Code::S0101 : Code::S3001, written->where->span,
-                              holds == Truth::no ? "this is not so" : "this is not known here"}
-                       .suggest("ask with `if` before the call"));
+                              holds == Truth::no
+                                  ? "this condition is false for the context"
+                                  : "this condition is not known to hold for the context"}
+                       .suggest("check it with `if` before the call"));
     }
     require(callee, facts, call);
     return context;

@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -43,8 +44,9 @@ Expr* Tasks::nursery_limit(ast::Nursery const& expression)
             limit = check_as(argument.value, scalar(TypeKind::i64));
             continue;
         }
-        report(Diagnostic{Code::S2001, expression.span, "a nursery takes `limit:` only"}.suggest(
-            "write `nursery(limit: 4) do … end`"));
+        report(
+            Diagnostic{Code::S2001, expression.span, "the only argument of a nursery is `limit:`"}
+                .suggest("write `nursery(limit: 4) do … end`"));
     }
     return limit;
 }
@@ -107,10 +109,10 @@ void Tasks::check_task_errors(NurseryBlock& made)
         if (parts_.coercions.error_fits(error, function_error) && error->kind == TypeKind::variants)
             narrower.push_back(error);
         else
-            report(Diagnostic{Code::S2001, made.span,
-                              "error " + show(error) +
-                                  " of a task does not fit the function's error " +
-                                  show(function_error)}
+            report(Diagnostic{
+                Code::S2001, made.span,
+                fmt::format("error {} of a task does not fit the function's error type {}",
+                            show(error), show(function_error))}
                        .suggest("handle it: `nursery do … end catch |e| do … end`"));
     }
     made.narrower = list(narrower);

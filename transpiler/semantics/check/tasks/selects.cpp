@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -24,9 +25,9 @@ Expr* Channels::select(ast::Select const& syntax, Want want, TypeRef expected)
         bool const timeout = one.kind == ast::SelectCase::Kind::timeout;
         bool const operation = one.kind == ast::SelectCase::Kind::operation;
         if (!operation && (timeout ? made->timeout : made->default_body))
-            report(Diagnostic{Code::S0008, one.span,
-                              "a second `" + std::string(timeout ? "timeout" : "default") +
-                                  "` of one `select`"});
+            report(Diagnostic{
+                Code::S0008, one.span,
+                fmt::format("a `select` can have only one `{}`", timeout ? "timeout" : "default")});
         if (operation) {
             cases.push_back(select_case(one));
             cases.back().body = body(one);
@@ -89,7 +90,7 @@ SelectCase Channels::select_case(ast::SelectCase const& syntax)
     if (!call) {
         if (!is_error(operation))
             report(Diagnostic{Code::S0005, syntax.value->span,
-                              "a case of `select` receives from a channel or sends to one"}
+                              "a case of `select` must receive from a channel or send to one"}
                        .suggest("write `case v = ch.recv()` or `case ch.send(v)`"));
         one.channel = error_node(syntax.value->span);
         if (syntax.binding)

@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -28,9 +29,9 @@ void Tasks::require_await(Function const& function, Span call)
     if (!function.async || is_awaited)
         return;
     std::string const name{function.name};
-    report(Diagnostic{Code::S0005, call, "missing `await`: `" + name + "` is async"}
-               .suggest("write `await " + name + "(…)`, or `spawn " + name + "(…)` in a nursery")
-               .at(function.span, "`" + name + "` is declared async"));
+    report(Diagnostic{Code::S0005, call, fmt::format("missing `await`: `{}` is async", name)}
+               .suggest(fmt::format("write `await {0}(…)`, or `spawn {0}(…)` in a nursery", name))
+               .at(function.span, fmt::format("`{}` is declared async", name)));
 }
 
 /// The nursery a `spawn` belongs to; null for `async` outside of any. Reports what may not be.
@@ -44,7 +45,7 @@ bool Tasks::find_nursery(ast::Spawn const& expression, Expr*& nursery)
     if (name && body_.context.scope->is_poisoned(name->name.text))
         return false; // it may be an actor
     report(Diagnostic{Code::S0100, expression.span, "spawn needs a nursery"}.suggest(
-        "write `nursery do … end` around it"));
+        "put it inside `nursery do … end`"));
     return false;
 }
 
