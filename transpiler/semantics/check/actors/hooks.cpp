@@ -58,8 +58,10 @@ void Hooks::hook(ast::Hook const& syntax)
     std::vector<TypeRef> const offered = hook_parameters(kind);
     if (syntax.parameters.size() > offered.size())
         environment_.report(Code::S2001, syntax.name.span,
-                            fmt::format("`{}` takes at most {}", syntax.name.text,
-                                        count_with_noun(offered.size(), "parameter")));
+                            offered.empty()
+                                ? fmt::format("`{}` takes no parameters", syntax.name.text)
+                                : fmt::format("`{}` takes at most {}", syntax.name.text,
+                                              count_with_noun(offered.size(), "parameter")));
     BodyChecker body{environment_, scope_, actor_};
     for (std::size_t at = 0; at < syntax.parameters.size(); ++at) {
         Local* local = environment_.make_local(
