@@ -8,7 +8,7 @@ namespace janus::semantics {
 
 namespace {
 
-/// `Fields` is what a struct or a case keeps its fields in.
+/// `Fields` is the container in which a struct or a case holds its fields.
 template <class Fields>
 void record_defaults(Environment& environment, FieldDefault where, ast::List<ast::Field> syntax,
                      Fields& fields)
@@ -43,7 +43,7 @@ void record_default_fields(Environment& environment, Declarations const& declara
         record_defaults(environment, {nullptr, declared.scope, &declared.entity->generics},
                         declared.syntax->fields, declared.entity->fields);
     for (auto const& declared : declarations.variants) {
-        // A case that is declared twice is there once.
+        // A duplicate case appears in the syntax but not in the entity, so it is skipped by name.
         auto syntax = declared.syntax->variants.begin();
         for (Case& case_ : declared.entity->cases) {
             while (syntax->name.text != case_.name)

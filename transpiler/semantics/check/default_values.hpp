@@ -1,19 +1,21 @@
-//! Default values of fields and parameters, each checked once.
+//! Checks the default values of fields and parameters, each of them once.
 #pragma once
 
 #include "semantics/declare/declarations.hpp"
 
 namespace janus::semantics {
 
-/// Fields: all are noted before the first is checked, as one may need the default of another.
+/// Records the default values of all fields. Call it before `check_default_fields`, because one
+/// default may use another.
 void record_default_fields(Environment& environment, Declarations const& declarations);
 void check_default_fields(Environment& environment, Declarations const& declarations);
 
-/// Whether the default value of a parameter is wanted while it is being checked: S2002.
+/// Reports S2002 and returns true if this parameter's default value is needed while it is being
+/// checked.
 bool report_cyclic_default(Environment& environment, FunctionSyntax const& syntax, std::size_t at);
-/// The value of a parameter that a call leaves out; checked once.
+/// Returns the default value of parameter `at`, checking it on first use.
 Expr* default_argument(Environment& environment, Function& function, std::size_t at);
-/// Also those that no call needs.
+/// Checks all default values of the function, including those that no call uses.
 void check_default_arguments(Environment& environment, Function& function);
 
 } // namespace janus::semantics

@@ -1,4 +1,4 @@
-//! The bodies of functions, each checked once.
+//! Checks the bodies of functions, each of them once.
 #pragma once
 
 namespace janus::semantics {
@@ -6,10 +6,10 @@ namespace janus::semantics {
 struct Environment;
 struct Function;
 
-/// Checks the body of a function whose result is still unknown, when a call needs it.
+/// Checks the body of a function early, because a call needs its inferred result type.
 void infer_result(Environment& environment, Function& function);
 
-/// Checks a function's body once.
+/// Checks the body of a function, unless it has been checked or is being checked.
 void check_function(Environment& environment, Function& function);
 
 } // namespace janus::semantics

@@ -50,10 +50,11 @@ namespace {
 
 struct GlobalDependency {
     Global* global = nullptr;
-    bool is_immediate = false; // not only when a closure or function is called, perhaps later
+    // False if only a closure or function value reads it, which may happen later.
+    bool is_immediate = false;
 };
 
-/// The module-level values that an initialiser reads, also through the functions it calls.
+/// Finds the module-level values that an initialiser reads, directly or through calls.
 class DependencyFinder final : public Visitor {
 public:
     explicit DependencyFinder(Builtins const& builtins) : builtins_(builtins) {}
@@ -93,8 +94,8 @@ public:
     }
 
     std::vector<GlobalDependency> found;
-    Expr const* actor_start = nullptr;    // an actor, before anything runs
-    Expr const* reply_creation = nullptr; // a `Reply`, before anybody could wait for it
+    Expr const* actor_start = nullptr;    // an expression that starts an actor before `main`
+    Expr const* reply_creation = nullptr; // an expression that creates a `Reply` before `main`
 
 private:
     void call(Expr const& expression)
@@ -158,7 +159,7 @@ public:
         DependencyFinder finder(environment_.builtins);
         if (global.initial)
             finder.visit(global.initial);
-        else if (global.type) // a variable that only the statements of a script use has none
+        else if (global.type) // a variable that only the script's statements use has no type
             finder.visit_zero(global.type);
         for (GlobalDependency const& dependency : finder.found)
             make(*dependency.global, dependency.is_immediate);

@@ -1,5 +1,5 @@
-// Whether a method changes its receiver: it assigns to a field of `self`, or calls a method on it
-// that does. Methods that call each other are settled together, at the end.
+// A method changes its receiver if it assigns to a field of `self`, or calls a method on `self`
+// that does. Mutually recursive methods are resolved together, after all bodies have been checked.
 #include "semantics/check/receivers.hpp"
 
 #include <algorithm>
@@ -7,7 +7,8 @@
 
 namespace janus::semantics {
 
-/// Older compilers let a `let` be bound again; from there on it is a `var`.
+/// Older compilers allowed assignments to a `let`, so `--lenient` treats it as a `var` from then
+/// on.
 bool report_immutable(Environment& environment, Local& local, Diagnostic problem)
 {
     bool const allowed = environment.options.lenient && local.kind == LocalKind::variable;

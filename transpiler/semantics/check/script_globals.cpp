@@ -16,7 +16,7 @@ public:
     std::vector<Local*> locals;
 };
 
-/// A value that is the same whenever it is made.
+/// Finds out whether a value consists only of literals, so that it can be computed at any time.
 class LiteralCheck final : public Visitor {
 public:
     using Visitor::visit;
@@ -66,7 +66,8 @@ void check_script_global(Environment& environment, Global& global)
     if (shared.is_needed)
         return;
     shared.is_needed = true;
-    // The names have no type before the value has one: who needs them for it hears of that.
+    // The names get their types only after the value has been checked, so that an initialiser that
+    // uses one of them is reported as a cycle.
     Global whole;
     whole.name = global.name;
     whole.span = global.span;

@@ -1,20 +1,22 @@
-//! A script's `let` and `var` are local to its statements, unless something else of the file speaks
-//! of them: functions, actors, tests. Then they belong to the module, but are still made where they
-//! stand, when the script comes there.
+//! A top-level `let` or `var` of a script is local to the script's statements, unless a function,
+//! actor or test in the file refers to it. It then becomes a module-level value, but is still
+//! initialised when the script reaches its statement.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 
-/// Checks the statement that binds a script's global, once: from now on it belongs to the module.
+/// Checks, once, the statement that binds this name in a script, and makes its names module-level.
 void check_script_global(Environment& environment, Global& global);
 
-/// Takes those back that nobody spoke of. After everything but the script itself is checked.
+/// Removes from the module the script's names that no declaration referred to, and declares the
+/// others as globals. Call it after everything except the script itself has been checked.
 void finalize_script_globals(Environment& environment, ModuleScope& scope,
                              std::vector<ast::Stmt const*> const& script);
 
-/// The rest of the statement in the script, if it binds such names. Null: nothing.
+/// Returns the statement that initialises these globals in the script, or null if they are
+/// initialised before the script starts.
 Stmt* make_script_values(Environment& environment, ScriptValue& value);
 
 } // namespace janus::semantics

@@ -20,7 +20,7 @@ public:
             return;
         open_.push_back(&supervisor);
         for (ChildSpec const& child : supervisor.children) {
-            // A pool starts empty, so it may hold what is around it.
+            // A pool starts empty, so it may contain one of its ancestors.
             if (!child.supervisor || child.pool)
                 continue;
             auto const again = std::find(open_.begin(), open_.end(), child.supervisor);

@@ -14,7 +14,7 @@ namespace janus::semantics {
 
 namespace {
 
-/// The options written so far in one place.
+/// The options seen so far on one supervisor or child, with their locations.
 using GivenOptions = std::unordered_map<std::string_view, Span>;
 
 class SupervisorReader {
@@ -38,7 +38,7 @@ private:
     void process_arguments(ChildSpec& child, ast::Child const& syntax);
     Expr* number(ast::Expr const* value);
     Expr* time(ast::Expr const* value);
-    /// The index of the option's word among `words`, reported if it is none of them.
+    /// Returns the index of the option's value in `words`. Reports any other value and returns 0.
     std::size_t choose(ast::Option const& option, std::vector<std::string_view> const& words);
     std::optional<bool> flag(ast::Option const& option);
     void unknown_option(ast::Option const& option, std::vector<std::string_view> known);
@@ -128,7 +128,8 @@ void SupervisorReader::child_option(ChildSpec& child, ast::Option const& option)
     }
 }
 
-/// `child Box[i64](3)`: a supervisor must know the class it starts.
+/// Reads the type arguments in `child Box[i64](3)`. They must be written, because they are not
+/// inferred for a child.
 void SupervisorReader::type_arguments(ChildSpec& child, ast::Child const& syntax)
 {
     std::size_t const wanted = child.actor ? child.actor->generics.size() : 0;
@@ -303,7 +304,7 @@ void SupervisorReader::child_body(ChildSpec& child, ast::Child const& syntax)
     body.finish();
 }
 
-/// `os_process("program", ["argument"])`.
+/// Checks the arguments of `child os_process("program", ["argument"])`.
 void SupervisorReader::process_arguments(ChildSpec& child, ast::Child const& syntax)
 {
     if (child.pool)

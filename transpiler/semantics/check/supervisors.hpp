@@ -1,4 +1,4 @@
-//! Supervisors: their children and options, then the code inside them.
+//! Checks supervisors in two passes: first their children, and then their options and code.
 #pragma once
 
 #include "semantics/declare/declarations.hpp"
@@ -6,16 +6,16 @@
 
 namespace janus::semantics {
 
-/// Which children a supervisor has; needs the names of all actors.
+/// Resolves the supervisor's children and function signatures. All actors must have been declared.
 void resolve_supervisor(Environment& environment, Supervisor& supervisor,
                         ast::Supervisor const& syntax, ModuleScope& scope);
-/// The type arguments of a child's actor.
+/// Maps the type parameters of the child's actor to the child's type arguments.
 Substitution substitution_of(ChildSpec const& child);
-/// "actor `Worker`".
+/// Names the child for a diagnostic, for example "actor `Worker`".
 std::string describe_child(ChildSpec const& child);
-/// Reports supervisors that would start themselves, without end.
+/// Reports supervisors that would start themselves recursively.
 void check_supervisor_cycles(Environment& environment);
-/// The arguments of its children and the numbers of its options.
+/// Checks the supervisor's functions, its options and the arguments of its children.
 void check_supervisor(Environment& environment, Supervisor& supervisor,
                       ast::Supervisor const& syntax, ModuleScope& scope);
 

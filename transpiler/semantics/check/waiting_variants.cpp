@@ -48,8 +48,8 @@ Function* WaitingVariants::make(Function& original, WaitingParameters const& wai
     return &made;
 }
 
-/// The runtime's method returns a task when its function does. A lazy adapter cannot, because its
-/// function runs after the call.
+/// Makes the variant of a `@waitable` library method, which returns a task if its callback does. A
+/// lazy adapter has no such variant, because its callback runs after the call has returned.
 Function* WaitingVariants::make_library_version(Function& original,
                                                 WaitingParameters const& waiting)
 {
@@ -68,7 +68,7 @@ Function& WaitingVariants::copy(Function& original, WaitingParameters const& wai
     made.variant_of = &original;
     made.suspends = original.async;
     made.declaration = {};
-    made.defaults.assign(made.parameters.size(), nullptr); // calls have them already
+    made.defaults.assign(made.parameters.size(), nullptr); // the calls already contain the defaults
     for (std::size_t at = 0; at < made.parameters.size(); ++at) {
         Local& parameter = environment_.program.locals.emplace_back(*made.parameters[at]);
         if (waiting[at]) {
@@ -82,7 +82,8 @@ Function& WaitingVariants::copy(Function& original, WaitingParameters const& wai
     return made;
 }
 
-/// A problem of the waiting version alone is no mistake in the function.
+/// Checks the variant and returns whether it is valid. Its diagnostics are discarded, because they
+/// are not errors in the function that the user wrote.
 bool WaitingVariants::check_silently(Function& made)
 {
     diagnostics::Diagnostics scratch;

@@ -1,7 +1,7 @@
-//! A function that takes functions exists once for each combination of plain and waiting ones that
-//! is passed to it. The declared one is for plain functions; the others are made here, on demand,
-//! by checking the same source again with `async fn` in place of `fn`. One per program; not
-//! thread-safe.
+//! Specialises higher-order functions for arguments that suspend. The declared function serves
+//! arguments that do not suspend. A variant for each other combination is created on demand, by
+//! checking the same source again with `async fn` in place of `fn`. There is one instance per
+//! program, and it is not thread-safe.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
@@ -12,15 +12,15 @@
 
 namespace janus::semantics {
 
-/// Which parameters get functions that wait; one flag per parameter.
+/// One flag per parameter, which is set if the argument is a function that suspends.
 using WaitingParameters = std::vector<bool>;
 
 class WaitingVariants {
 public:
     explicit WaitingVariants(Environment& environment) : environment_(environment) {}
 
-    /// The version for code of `user`, or null if there can be none: the function keeps what it is
-    /// given, belongs to a trait, or is not written in Janus.
+    /// Returns the variant for calls from the module `user`. Returns null if there can be none,
+    /// because the function stores its argument, belongs to a trait, or is not written in Janus.
     Function* find(Function& function, WaitingParameters waiting, Module* user);
 
 private:

@@ -1,4 +1,4 @@
-//! The base of the classes that check an actor: ActorState, Hooks, Handlers.
+//! The base class of the checkers for the parts of an actor: ActorState, Hooks and Handlers.
 #pragma once
 
 #include "semantics/check/body/body_checker.hpp"

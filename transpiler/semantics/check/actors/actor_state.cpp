@@ -9,7 +9,8 @@
 
 namespace janus::semantics {
 
-/// Whether the field is stored: `var`s of a grain are, unless a tag or annotation says otherwise.
+/// Decides whether and under which name the field is stored. A `var` of a grain is stored unless a
+/// memory tag or an annotation makes it transient.
 void ActorState::storage_of(Field& field, ast::StateField const& syntax, MemoryTag written)
 {
     FieldAnnotations const from_annotations =
@@ -21,7 +22,7 @@ void ActorState::storage_of(Field& field, ast::StateField const& syntax, MemoryT
     field.stored_as = read_stored_name(environment_, syntax.annotations);
 }
 
-/// Part of it could not be inferred, which has been said.
+/// Returns whether the type contains an error type. That error has already been reported.
 static bool is_unknown(TypeRef type)
 {
     return type->kind == TypeKind::error ||
@@ -64,7 +65,8 @@ void ActorState::state(ast::StateField const& syntax)
     add_state(environment_, actor_, field)->constant = let && let->constant;
 }
 
-/// `let (a, b) = pair`: a field for the whole, and one for each name.
+/// Checks `let (a, b) = pair`, which becomes a hidden field for the whole value and one field for
+/// each name.
 void ActorState::state_parts(ast::Let const& syntax)
 {
     BodyChecker body{environment_, scope_, actor_};

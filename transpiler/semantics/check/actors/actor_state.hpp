@@ -1,4 +1,5 @@
-//! The `var`s and `let`s of an actor: their types, initial values, and how a grain stores them.
+//! Checks the `var`s and `let`s of an actor: their types, their initial values, and how a grain
+//! stores them.
 #pragma once
 
 #include "semantics/check/actors/actor_part.hpp"
@@ -10,7 +11,8 @@ public:
     using ActorPart::ActorPart;
 
     void state(ast::StateField const& syntax);
-    /// Once all fields are known: no two of a grain are stored under one name.
+    /// Reports fields of a grain that would be stored under the same name. Call it after all fields
+    /// have been checked.
     void check_names();
 
 private:

@@ -1,11 +1,11 @@
-//! Actors and grains whose signatures are known: everything inside them.
+//! Checks the contents of an actor or a grain.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 
-/// State, hooks, functions and arms. All signatures must be resolved.
+/// Checks the state, hooks, functions and `receive` arms. All signatures must have been resolved.
 void check_actor(Environment& environment, Actor& actor, ast::Actor const& syntax,
                  ModuleScope& scope);
 

@@ -1,4 +1,4 @@
-// Messages that no arm takes, and arms that no message reaches.
+// Finds the messages that no arm handles, and the arms that no message reaches.
 #include "semantics/check/actors/handlers.hpp"
 #include "semantics/exhaustiveness/exhaustiveness.hpp"
 
@@ -7,7 +7,7 @@
 
 namespace janus::semantics {
 
-/// Arms that can never run, of one protocol.
+/// Warns of the arms that no message of this protocol can reach.
 void Handlers::unreachable(TypeRef protocol)
 {
     std::vector<ArmPattern> rows;
@@ -23,8 +23,7 @@ void Handlers::unreachable(TypeRef protocol)
         arms.push_back(&arm);
     }
     for (std::size_t at : check_coverage(protocol, rows).unreachable) {
-        // A pattern that takes everything is unreachable only if no protocol has a message left for
-        // it.
+        // A catch-all arm may still receive the messages of the actor's other protocols.
         bool const specific = arms[at]->pattern->kind == PatternKind::case_;
         if (!specific && actor_.protocols.size() > 1)
             continue;
@@ -60,7 +59,7 @@ void Handlers::missing_cases(Variants const& protocol)
             missing +=
                 fmt::format("{}`{}.{}`", missing.empty() ? "" : ", ", protocol.name, case_.name);
     }
-    // No socket has all kinds of events, so an owner takes those it wants.
+    // No socket produces every kind of event, so its owner may handle only some of them.
     bool const takes_some =
         std::count(missing.begin(), missing.end(), '.') < std::ssize(protocol.cases);
     if (missing.empty() || (takes_some && protocol.cpp_name == "janus::NetEvent"))

@@ -8,7 +8,7 @@
 
 namespace janus::semantics {
 
-/// Which cases of the protocol the arm's pattern can match, for lowering's switch.
+/// Records the cases that the arm's pattern can match. Lowering builds its `switch` from them.
 void Handlers::cases_of(Arm& arm)
 {
     std::vector<Pattern const*> open{arm.pattern};
@@ -51,7 +51,8 @@ void Handlers::arm_annotations(Arm& made, ast::ReceiveArm const& syntax)
     }
 }
 
-/// `Get(reply) => count`: the value of an arm is no answer.
+/// Warns if an arm never uses its `Reply`, as in `Get(reply) => count`. The value of an arm is not
+/// sent as the reply.
 void Handlers::warn_of_lost_reply(Pattern const& pattern)
 {
     if (pattern.kind != PatternKind::case_)
@@ -121,7 +122,8 @@ void Handlers::arm(ast::ReceiveArm const& syntax)
     actor_.arms.push_back(std::move(made));
 }
 
-/// `receive do match __msg { … } end`, `receive name do … end`: one body for all messages.
+/// Checks a `receive` that has one body for all messages instead of arms: `receive name do … end`
+/// or `receive do match __msg { … } end`.
 void Handlers::message_body(ast::Receive const& syntax)
 {
     if (syntax.name || !actor_.message_local) {

@@ -1,5 +1,5 @@
-//! The `receive` of an actor: its arms, the messages that they miss, and what it does after a time
-//! without messages.
+//! Checks the `receive` of an actor: its arms, their coverage of the protocol, and the `after`
+//! clause that runs when no message arrives in time.
 #pragma once
 
 #include "semantics/check/actors/actor_part.hpp"
@@ -19,7 +19,7 @@ private:
     void cases_of(Arm& arm);
     void message_body(ast::Receive const& syntax);
     void after(ast::After const& syntax);
-    // coverage.cpp
+    // These are defined in coverage.cpp.
     void coverage();
     void unreachable(TypeRef protocol);
     void missing_cases(Variants const& protocol);

@@ -1,4 +1,4 @@
-//! `on_start`, `on_stop` and the other hooks of an actor, and the migrations of a grain.
+//! Checks the hooks of an actor, such as `on_start`, and the schema migrations of a grain.
 #pragma once
 
 #include "semantics/check/actors/actor_part.hpp"

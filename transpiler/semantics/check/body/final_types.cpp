@@ -10,7 +10,7 @@ namespace janus::semantics {
 
 TypeRef FinalTypes::finish_type(TypeRef type)
 {
-    // A node that was given up half-way; what is wrong with it has been said.
+    // A node has no type if checking abandoned it after reporting an error.
     if (!type)
         return environment_.error_type();
     if (!type->open)
@@ -23,7 +23,8 @@ TypeRef FinalTypes::finish_type(TypeRef type)
     return finished;
 }
 
-/// A widening to a type that was still open may turn out to be none.
+/// Verifies a widening whose target type was not yet inferred when the node was created. The target
+/// may have turned out to be too narrow.
 void FinalTypes::check_widening(Convert& made)
 {
     TypeRef const from = made.operand->type;
@@ -51,7 +52,8 @@ static void check_bound(Environment& environment, TypeRef type, TypeRef bound,
     environment.report(std::move(problem));
 }
 
-/// `HashMap[fn() -> i64, String]`: no call says that the key must have a hash.
+/// Checks the bounds of a struct's type arguments at a literal. No call would check, for example,
+/// that the key of a `HashMap[fn() -> i64, String]` can be hashed.
 static void check_type_bounds(Environment& environment, Expr const& made)
 {
     if (made.type->kind != TypeKind::structure)

@@ -1,4 +1,5 @@
-//! The end of a body: every node gets its final type, and what needs final types is checked.
+//! The last step of checking a body. It gives every node its final type, and then runs the checks
+//! that need final types.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -10,7 +11,7 @@ public:
     using BodyPart::BodyPart;
 
     TypeRef finish_type(TypeRef type);
-    /// Resolves every type of what was checked since the last call. Must end each use.
+    /// Resolves the types of everything checked since the last call, and resets type inference.
     void finish();
 
 private:

@@ -1,5 +1,5 @@
-//! Plain values that the checkers of one body pass around: the function that is open, a call as
-//! written.
+//! Plain data that the checkers of one body share, such as the function being checked and the
+//! arguments of a call.
 #pragma once
 
 #include "semantics/declare/type_reader.hpp"
@@ -11,11 +11,11 @@
 
 namespace janus::semantics {
 
-/// One function (or closure) whose statements are being checked.
+/// The state of one function or closure while its statements are being checked.
 struct Frame {
-    TypeRef result = nullptr; // null: still to be inferred
+    TypeRef result = nullptr; // null while the result type is still to be inferred
     bool infer_result = false;
-    std::vector<Expr*> returns; // Jump nodes, while the result is inferred
+    std::vector<Expr*> returns; // the `return` nodes, collected if `infer_result` is set
     struct Loop {
         std::string_view label;
         Stmt* statement = nullptr;
@@ -23,12 +23,12 @@ struct Frame {
     std::vector<Loop> loops;
     Function* function = nullptr;
     bool closure = false;
-    std::size_t outer_locals = 0;   // of a closure: how many locals are visible around it
-    bool script = false;            // it may fail once something in it can
-    bool task = false;              // an error that escapes is the task's failure
-    Local const* nursery = nullptr; // of a task, if it has one
-    bool is_message_body = false;   // of a `receive` without arms: `return` alone is `return 0`
-    /// `ensures e`, with the names that were in scope where it was written.
+    std::size_t outer_locals = 0;   // for a closure, the number of locals in scope outside it
+    bool script = false;            // a script's result becomes `!void` once a statement can fail
+    bool task = false;              // an error that leaves this frame makes the task fail
+    Local const* nursery = nullptr; // for a task, the nursery that it runs in, if any
+    bool is_message_body = false; // In a `receive` without arms, a bare `return` means `return 0`.
+    /// An `ensures` condition, with the names that were in scope where it was written.
     struct Postcondition {
         ast::Expr const* condition = nullptr;
         LocalScopes scopes;
@@ -36,20 +36,20 @@ struct Frame {
     std::vector<Postcondition> postconditions;
 };
 
-/// Where the alternatives of a pattern must bind the same names.
+/// Tracks the names in an or-pattern `p | q`, whose alternatives must all bind the same names.
 struct Alternatives {
-    std::vector<Local*> names; // of the first alternative
-    std::vector<Local*> seen;  // of the one being read
+    std::vector<Local*> names; // bound by the first alternative
+    std::vector<Local*> seen;  // bound so far by the current alternative
     Alternatives* around = nullptr;
     bool first = true;
 };
 
-/// Arguments of a call as written, with the receiver of a method in front (already checked).
+/// The arguments of a call, still unchecked, and the receiver of a method, already checked.
 struct CallArguments {
     Expr* receiver = nullptr;
     ast::List<ast::Argument> written;
     Span span;
-    std::vector<TypeRef> type_arguments = {}; // of `value.method[T](…)`
+    std::vector<TypeRef> type_arguments = {}; // the `T` in `value.method[T](…)`
 
     CallArguments on(Expr* other_receiver) const
     {
@@ -57,7 +57,7 @@ struct CallArguments {
     }
 };
 
-/// The actor or supervisor that `Stack` or `Stack[i64]` in front of `(…)` names.
+/// An actor or supervisor as it is named in a call, such as `Stack` or `Stack[i64]`.
 struct ActorClass {
     Symbol symbol;
     std::vector<TypeRef> type_arguments;
@@ -70,20 +70,20 @@ struct PendingBounds {
     Span span;
 };
 
-/// `..map` in a table literal.
+/// A `..map` entry in a table literal.
 struct Spread {
-    std::size_t at; // in front of this entry
+    std::size_t at; // the index, among the other keys and values, at which the map is inserted
     Expr* map;
 };
 
-/// What the place of an expression does with its value.
+/// What the context of an expression does with its value.
 enum class Want : std::uint8_t {
     nothing, // The value is dropped.
     outcome, // The expression ends a `void ! E` body: an error is returned, other values dropped.
     value,
 };
 
-/// The role of a name at its place.
+/// How a name is used: as a value, as the callee of a call, or as the target of an assignment.
 enum class Role : std::uint8_t { value, callee, target };
 
 } // namespace janus::semantics

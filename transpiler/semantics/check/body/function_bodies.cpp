@@ -7,7 +7,7 @@
 
 namespace janus::semantics {
 
-/// The common type of the `return`s of a function without `->`; null if none carries a value.
+/// Returns the common type of the returned values, or null if no `return` has a value.
 TypeRef FunctionBodies::common_result(Frame const& frame)
 {
     std::vector<Expr*> results;
@@ -22,7 +22,7 @@ TypeRef FunctionBodies::common_result(Frame const& frame)
 
 namespace {
 
-/// Where a value was missing: the end of the body says more than its beginning.
+/// Returns the span of the body's `end`, which is the best place to report a missing value.
 Span end_keyword_span(Span body)
 {
     return body.size() > 3 ? Span{body.file, body.end - 3, body.end} : body;
@@ -30,7 +30,7 @@ Span end_keyword_span(Span body)
 
 } // namespace
 
-/// No result is written: it is what the returned values have in common.
+/// Infers the result type of a function without `->`, and converts each returned value to it.
 void FunctionBodies::infer_result_of(Function& function, Frame& frame, Expr& body,
                                      ast::Block const& syntax)
 {
@@ -44,7 +44,7 @@ void FunctionBodies::infer_result_of(Function& function, Frame& frame, Expr& bod
         parts_.contracts.end_contracts(as<Block>(body));
     bool const exits = function.name == "main" && common && is_integer(inference_.shown(common));
     if (exits && !diverges) {
-        // Falling off the end is exit code 0.
+        // A `main` that reaches its end exits with code 0.
         auto* code =
             node<Integer>(ExprKind::integer, end_keyword_span(syntax.span), function.result);
         as<Block>(body).value = code;
@@ -79,7 +79,7 @@ void FunctionBodies::function_body(Function& function, ast::Block const& syntax)
     if (frame.infer_result) {
         infer_result_of(function, frame, *body, syntax);
     } else if (want == Want::outcome && !diverges) {
-        // Falling off the end is success.
+        // A `void ! E` function that reaches its end succeeds.
         auto* done =
             node<Jump>(ExprKind::return_, end_keyword_span(syntax.span), scalar(TypeKind::never));
         done->value = convert(Conversion::ok, unit(end_keyword_span(syntax.span)), result);

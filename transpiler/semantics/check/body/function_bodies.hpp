@@ -1,5 +1,5 @@
-//! Whole bodies: of functions, arms, hooks and scripts, with the result that their `return`s have
-//! in common.
+//! Checks the whole body of a function, arm, hook or script, and infers its result type from its
+//! `return` statements.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -12,11 +12,12 @@ class FunctionBodies : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// The body of a function with the parameters and the result it has (null: it gets one).
+    /// Checks the body of a function. If the function's result type is null, it is inferred.
     void function_body(Function& function, ast::Block const& body);
-    /// A block run for its effects: arms, hooks, tests, file-level statements.
+    /// Checks a block whose value is not used, such as an arm, a hook or a test.
     Expr* effect_block(ast::Block const& block);
-    /// The body of a `receive` without arms: what it returns says whether the actor stops.
+    /// Checks the body of a `receive` without arms. It returns an `i64`, and any value but 0 stops
+    /// the actor.
     Expr* message_block(ast::Block const& block);
     void script_body(Function& main, std::vector<ast::Stmt const*> const& statements);
 

@@ -1,5 +1,5 @@
-//! Which `?T` locals are known not to be null at the place being checked: `if o != null do … end`.
-//! A `var` is known until something changes it.
+//! Tracks which optional locals are known not to be null at the current point, for example inside
+//! `if o != null do … end`. For a `var`, that knowledge ends when the variable may have changed.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -17,14 +17,17 @@ public:
     void record_non_null(Local* local) { tests_.push_back({local, true, {}, {}}); }
     bool is_non_null(Local const* local) const;
 
-    /// `reason` is for the reader: the test does not count any more because of what is at `span`.
+    /// Invalidates the tests of `local` because of the code at `span`. `reason` is shown in
+    /// diagnostics.
     void invalidate(Local const* local, Span span, std::string_view reason);
-    /// Somebody else may change it at any time from now on.
+    /// Marks a local that a closure or a reference may change at any time, so that no test narrows
+    /// it.
     void share(Local const* local) { shared_.insert(local); }
     bool shared(Local const* local) const { return shared_.count(local) != 0; }
-    /// Tests of variables that a loop changes do not count in it.
+    /// Invalidates the tests of the variables that the loop assigns to.
     void enter_loop(ast::Block const& body);
-    /// A closure may run when a `var` has changed. Gives back what to restore after it.
+    /// Invalidates the tests of all `var`s, because the closure may run after they have changed.
+    /// Returns the state to pass to `leave_closure`.
     std::vector<bool> enter_closure(Span span);
     void leave_closure(std::vector<bool> const& known);
 
@@ -34,7 +37,7 @@ public:
         Span span;
         std::string_view reason;
     };
-    /// The last test of this local, if it does not count any more.
+    /// Returns the latest test of this local if it has been invalidated, and null otherwise.
     Test const* invalidated_test(Local const* local) const;
 
 private:

@@ -1,5 +1,5 @@
-//! The base of all checkers of a body. Makes nodes, which are remembered until their types are
-//! final, reports problems, and reaches the other checkers through `parts_`.
+//! The base class of the checkers of a body. It creates nodes and records them until their types
+//! are final, reports diagnostics, and provides access to the other checkers through `parts_`.
 #pragma once
 
 #include "diagnostics/quoted.hpp"
@@ -23,11 +23,11 @@ public:
     {}
 
 protected:
-    /// A value; `expected` is a hint that it need not follow (null: nothing known).
+    /// Checks an expression whose value is used. `expected` is only a hint, and may be null.
     Expr* check(ast::Expr const* expression, TypeRef expected = nullptr);
-    /// A value of this type; anything else is reported.
+    /// Checks an expression and converts it to `expected`, or reports a mismatch.
     Expr* check_as(ast::Expr const* expression, TypeRef expected);
-    /// The expression as a value of this type, by an implicit conversion if need be.
+    /// Converts a checked expression implicitly to `expected`, or reports a mismatch.
     Expr* coerce(Expr* expression, TypeRef expected);
 
     template <class T> T* node(ExprKind kind, Span span, TypeRef type)
@@ -79,7 +79,7 @@ protected:
     TypeRef scalar(TypeKind kind) const { return environment_.scalar(kind); }
     TypeRef resolve(TypeRef type) const { return inference_.resolve(type); }
     TypeRef any(Span span) { return inference_.fresh(VariableKind::any, span); }
-    /// The same, but an integer if nothing says what.
+    /// Returns a fresh type variable that defaults to `i64` if nothing constrains it.
     TypeRef any_or_integer(Span span)
     {
         body_.default_to_integer.push_back(any(span));
@@ -88,7 +88,7 @@ protected:
     TypeReader types() { return TypeReader{environment_, body_.context}; }
 
     void report(Diagnostic problem) { environment_.report(std::move(problem)); }
-    /// Reports, and gives a node that causes no further reports.
+    /// Reports the problem and returns an error node, which suppresses follow-up errors.
     Expr* fail(Diagnostic problem);
     Expr* wrong_argument_count(std::string_view name, std::size_t expected, std::size_t given,
                                Span span);

@@ -1,5 +1,5 @@
-//! The checkers of one body: one for each part of the language, in the order in which one reads
-//! them. They call each other, since any expression may stand inside any other.
+//! The checkers of one body, one for each part of the language, in a good order for reading. They
+//! call each other, because any expression can be nested in any other.
 #pragma once
 
 #include "semantics/check/body/final_types.hpp"

@@ -1,5 +1,6 @@
-//! Shared by the checkers of one body: where it stands, which names it sees, what is open around
-//! the place being checked, and every node made so far, whose types are final only at the end.
+//! The state that the checkers of one body share: the enclosing declarations, the names in scope,
+//! the enclosing functions and nurseries, and every node created so far. The types of those nodes
+//! become final only at the end of the body.
 #pragma once
 
 #include "semantics/advice/misspelt_cases.hpp"
@@ -27,11 +28,12 @@ struct BodyState {
     Environment& environment;
     Inference inference;
     TypeContext context;
-    Actor* actor = nullptr;                                // around the body
-    std::vector<Function*> const* own_functions = nullptr; // of the actor or supervisor around
+    Actor* actor = nullptr; // the enclosing actor, if any
+    // The functions of the enclosing actor or supervisor.
+    std::vector<Function*> const* own_functions = nullptr;
     LocalScopes scopes;
     NullTests null_tests;
-    /// The name `reply` means this unless something else is called so; set per arm.
+    /// The implicit `reply` of the current arm. A local with that name shadows it.
     Local* acknowledgement = nullptr;
     Local* message_local = nullptr; // what `__msg` means
     bool in_migration = false;      // `old` means the stored state
@@ -40,16 +42,16 @@ struct BodyState {
     void pop_frame() { frames.pop_back(); }
     Frame& frame_here() { return frames.empty() ? outside : *frames.back(); }
     std::vector<Frame*> frames; // the innermost last
-    Frame outside;              // of functions: loops in the `do … end` of an initial value
+    Frame outside;              // holds the loops of an initialiser, which is outside any function
 
     // Tasks
-    std::vector<Local*> nurseries; // open here, the innermost last
+    std::vector<Local*> nurseries; // the enclosing nurseries, innermost last
     std::map<Local const*, std::vector<TypeRef>> task_errors;
     std::vector<Span> awaited; // calls that are awaited or spawned
     bool next_closure_is_task = false;
-    bool has_cancelled_arm = false; // an arm of the match is for `cancelled`
+    bool has_cancelled_arm = false; // the current `match` has an arm for `cancelled`
 
-    // Made here; see final_types.hpp
+    // Everything that FinalTypes must resolve or check at the end of the body.
     std::vector<Expr*> nodes;
     std::vector<Pattern*> patterns;
     std::vector<Local*> locals;
@@ -57,8 +59,9 @@ struct BodyState {
     std::vector<Function*> closures;
     std::vector<NodeList<TypeRef>> type_lists;
     std::vector<PendingBounds> pending_bounds;
-    std::vector<Expr*> compared;             // operands of == and !=
-    std::vector<TypeRef> default_to_integer; // in `channel(n)`, `null`, `array.create(n)`
+    std::vector<Expr*> compared; // operands of == and !=
+    // Type variables that default to `i64`, as in `channel(n)`, `null` and `array.create(n)`.
+    std::vector<TypeRef> default_to_integer;
 };
 
 } // namespace janus::semantics

@@ -1,4 +1,4 @@
-//! The names that the arguments of a call are given by. Pure; any thread.
+//! Validates the named arguments of a call. The functions are pure and thread-safe.
 #pragma once
 
 #include "semantics/advice/candidates.hpp"
@@ -7,13 +7,14 @@
 
 namespace janus::semantics {
 
-/// The first problem with them, if any: a name of no parameter, one given twice, one without a name
-/// after one that has a name. `parameters`: those a caller may give, in order; `callee` as a
-/// message names it.
+/// Returns a diagnostic for the first unknown name, repeated name, or positional argument after a
+/// named one. `parameters` lists, in order, the parameters that a caller may pass. `callee` is the
+/// function's name as the diagnostic should show it.
 std::optional<Diagnostic> find_naming_error(std::string const& callee, Names const& parameters,
                                             ast::List<ast::Argument> arguments);
 
-/// A closure may come last without a name, also behind arguments that have one.
+/// Returns whether the argument is a closure in the last position, where it may follow named
+/// arguments without having a name.
 bool is_trailing_closure(ast::Argument const& argument, ast::List<ast::Argument> all);
 
 } // namespace janus::semantics

@@ -46,7 +46,7 @@ bool FunctionCalls::place_arguments(Function const& function, CallArguments cons
     return true;
 }
 
-/// Says why the written arguments do not go with the parameters.
+/// Reports why the arguments do not match the parameters.
 Expr* FunctionCalls::report_bad_arguments(Function const& function, CallArguments const& arguments)
 {
     std::string const name = quoted(function.name);
@@ -75,7 +75,8 @@ Expr* FunctionCalls::report_bad_arguments(Function const& function, CallArgument
 
 namespace {
 
-/// The same value whenever it is looked at, so the call may look when it is made.
+/// Returns whether the expression always has the same value, so that evaluating it can be
+/// postponed.
 bool has_stable_value(Expr const& expression)
 {
     switch (expression.kind) {
@@ -98,8 +99,8 @@ bool has_stable_value(Expr const& expression)
     }
 }
 
-/// Returns whether the argument lends a `var` as a trait object, or an array `var` as a slice. The
-/// value of such an argument would be a copy.
+/// Returns whether the argument borrows a `var` as a trait object, or an array `var` as a slice.
+/// Evaluating such an argument early would make a copy.
 bool borrows_variable(Expr const& argument)
 {
     Expr const* const viewed = argument.kind == ExprKind::convert ? viewed_by(argument) : nullptr;
@@ -144,7 +145,7 @@ std::vector<Let*> FunctionCalls::evaluate_arguments(Expr& call)
         for (Expr*& argument : as<IntrinsicCall>(call).arguments)
             if (argument && argument->kind == ExprKind::construct_case)
                 for (Expr*& field : as<ConstructCase>(*argument).fields)
-                    evaluate(field); // the message itself is made where its Reply is known
+                    evaluate(field); // the message itself is built later, when its Reply is known
             else
                 evaluate(argument);
     } else if (call.kind == ExprKind::call_value) {

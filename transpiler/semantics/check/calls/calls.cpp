@@ -90,7 +90,7 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
             parts_.methods.any_takes(*library.functions, arguments))
             return parts_.function_calls.call_overloads(*library.functions, arguments, expected, {},
                                                         name.text);
-        // The module's own functions win over the language's; the prelude's do not.
+        // The program's functions shadow intrinsics such as `println`, but built-in ones do not.
         if (first->module || first->kind != FunctionKind::builtin)
             return parts_.function_calls.call_overloads(*symbol.functions, arguments, expected, {},
                                                         name.text);
@@ -118,7 +118,8 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
     return method_as_function(expression, name, expected);
 }
 
-/// `HashMap.new()`, or what else of the library gives such a value: `http.response(…)`.
+/// Returns a library call that creates a value of this type, such as `HashMap.new()` or
+/// `http.response(…)`.
 static std::string constructor_hint(ModuleScope const& prelude, TypeRef type, std::string_view name)
 {
     std::string const usual = std::string(name) + ".new";
@@ -168,10 +169,10 @@ void Calls::check_each(ast::List<ast::Argument> arguments)
                               environment_.error_type());
 }
 
-/// `f(x, …)` also means `x.f(…)`.
+/// Checks `f(x, …)` as `x.f(…)`, for a call that found no function `f`.
 Expr* Calls::method_as_function(ast::Call const& expression, ast::Name name, TypeRef expected)
 {
-    if (name.text == "new") // `new Cart()`: all there is to say of it is said at once
+    if (name.text == "new") // report `new Cart()` once, without looking at `Cart()`
         return parts_.lookup.undefined(name, Role::callee);
     ast::List<ast::Argument> rest = expression.arguments;
     if (!rest.empty() && rest[0].value && !rest[0].name &&

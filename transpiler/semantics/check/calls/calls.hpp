@@ -1,4 +1,4 @@
-//! Calls by what stands in front of `(…)`: a function, a value, a type, a case, an actor.
+//! Checks a call by dispatching on its callee: a function, a value, a type, a case or an actor.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -12,11 +12,12 @@ public:
     using BodyPart::BodyPart;
 
     Expr* call(ast::Call const& expression, TypeRef expected);
-    /// The functions that `f[T](…)` and `conv.to[T](…)` call; null if that is an indexed value.
+    /// Returns the overloads of `f` in `f[T](…)` or `conv.to[T](…)`, or null if the brackets index
+    /// a value.
     std::vector<Function*> const* generic_functions(ast::Expr const* callee);
-    /// `UserId("ann")`, `Id[User](7)`.
+    /// Checks a call whose callee is a type, such as `UserId("ann")` or `Id[User](7)`.
     Expr* call_type(ast::Call const& expression, ast::Name name, TypeRef type, TypeRef expected);
-    /// For what is wrong in them, where nothing tells which types they should have.
+    /// Checks the arguments of an invalid call, only to report the errors inside them.
     void check_each(ast::List<ast::Argument> arguments);
     Expr* call_value(Expr* callee, CallArguments const& arguments);
     Expr* pipe(ast::Pipe const& expression, TypeRef expected);

@@ -9,7 +9,7 @@
 
 namespace janus::semantics {
 
-/// The type the body and every `return` agree on; both are brought to it.
+/// Returns the result type of the closure, and converts the body and every `return` to it.
 TypeRef Closures::closure_result(Frame const& frame, Expr*& body, bool known)
 {
     bool const ends = resolve(body->type)->kind != TypeKind::never;
@@ -36,7 +36,8 @@ TypeRef Closures::closure_result(Frame const& frame, Expr*& body, bool known)
     return result;
 }
 
-/// Declares the parameters; those that are patterns are taken apart by the statements given back.
+/// Declares the parameters. Returns the statements that destructure the parameters that are
+/// patterns.
 std::vector<Stmt*> Closures::closure_parameters(Function& function, ast::Closure const& expression,
                                                 TypeRef wanted)
 {

@@ -1,4 +1,4 @@
-//! `|x| …` and `fn (x) do … end`.
+//! Checks the closures `|x| …` and `fn (x) do … end`.
 #pragma once
 
 #include "semantics/check/body/part.hpp"

@@ -1,4 +1,5 @@
-// `Type.function` and `+` as values are closures that call them: `|x| Type.function(x)`.
+// Turns `Type.function` or an operator that is used as a value into a closure that calls it, such
+// as `|x| Type.function(x)`.
 #include "semantics/check/calls/function_values.hpp"
 
 #include "semantics/check/body/parts.hpp"

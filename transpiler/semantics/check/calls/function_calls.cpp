@@ -55,8 +55,9 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
     return parameter.type->open ? parts_.operators.with_type(value, type) : value;
 }
 
-/// A function that waits may stand for a plain one here: the callee is then made once more for it.
-/// A method of the library also takes a function of a tuple's parts for a function of the tuple.
+/// Checks an argument of function type. A function that suspends is accepted, because the callee is
+/// then specialised for it (see waiting_variants.hpp). A library method also accepts a function
+/// that takes the elements of a tuple instead of the tuple.
 Expr* FunctionCalls::function_argument(Function const& callee, ast::Expr const* written,
                                        TypeRef type)
 {
@@ -76,7 +77,7 @@ Expr* FunctionCalls::function_argument(Function const& callee, ast::Expr const* 
 
 namespace {
 
-/// Type parameters that only a wrong argument would have fixed are not reported again.
+/// Suppresses follow-up errors about the type parameters that an invalid argument left unresolved.
 void give_up_open(Inference& inference, Substitution const& substitution,
                   std::vector<Expr*> const& arguments, TypeRef error)
 {
@@ -120,7 +121,7 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
         if (function.parameters[0]->reference && !is_error(values[0]))
             parts_.places.check_assignable(values[0], values[0]->span);
     }
-    // Closures last: the other arguments may tell their parameter types.
+    // Closures are checked last, because the other arguments may determine their parameter types.
     for (bool closures : {false, true}) {
         if (closures)
             infer_from_bounds(function, substitution);
@@ -128,7 +129,7 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
             if (function.parameters[at] == function.context)
                 continue;
             if (!placed[at]) {
-                if (closures) // all that is known of the types is known
+                if (closures) // by now the type arguments are inferred as far as possible
                     values[at] = parts_.defaults.default_of_parameter(function, at, substitution);
                 continue;
             }

@@ -1,4 +1,4 @@
-//! The call of a known function: its arguments, type arguments and result.
+//! Checks a call of a known function: its arguments, its type arguments and its result.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -21,18 +21,19 @@ public:
     TypeRef result_of(Function& function, Span span);
     Expr* call_function(Function& function, CallArguments const& arguments, TypeRef expected,
                         std::vector<TypeRef> const& type_arguments, TypeRef static_owner = nullptr);
-    /// Which written argument goes to which parameter; null where a default is used. False if it
-    /// cannot be.
+    /// Stores in `placed` the argument for each parameter, or null where the default is used.
+    /// Returns false if the arguments do not match the parameters.
     bool place_arguments(Function const& function, CallArguments const& arguments,
                          std::vector<ast::Argument const*>& placed);
-    /// For a call that is made later, by a task or when its scope ends: evaluates its arguments
-    /// now.
+    /// Prepares a call that a task or a `defer` makes later. Returns the `let`s that evaluate its
+    /// arguments now, and makes the call use those locals.
     std::vector<Let*> evaluate_arguments(Expr& call);
-    /// Fresh variables for the function's own type parameters and those of the type around it.
+    /// Creates fresh type variables for the type parameters of the function and of its owner.
     Substitution instantiate(Function const& function, TypeRef owner,
                              std::vector<TypeRef> const& type_arguments,
                              std::vector<TypeRef>& variables, Span span);
-    /// Bounds can only be checked when all types are known: at the end of the body.
+    /// Queues the call's trait bounds to be checked at the end of the body, when all types are
+    /// known.
     void check_bounds(Function const& function, Substitution const& substitution, Span span);
 
 private:
@@ -43,24 +44,25 @@ private:
     void add_trait_arguments(Trait const& trait, TypeRef type, Substitution& known, Span span);
     void infer_from_bounds(Function const& function, Substitution const& substitution);
 
-    /// A type that is not what a function of the library needs.
+    /// An argument or receiver whose type a library function does not accept.
     struct ArgumentMismatch {
         std::string wanted;
         TypeRef found = nullptr;
     };
-    /// Matches the receiver with the type that a method of the library has written for `self`.
+    /// Unifies the receiver with the type that a library method declares for `self`.
     void match_receiver(Function const& function, Substitution const& substitution,
                         TypeRef receiver, Span span);
     /// Infers the `T` of each bound `Iterable[T]`, as far as the collections' types are known.
     std::optional<ArgumentMismatch> infer_elements(Function const& function,
                                                    Substitution const& substitution);
-    /// Reports the misfit, and keeps the call's open type parameters from being reported as well.
+    /// Reports the mismatch, and suppresses follow-up errors about the call's unresolved type
+    /// parameters.
     void abandon(Function const& function, Substitution const& substitution,
                  ArgumentMismatch const& mismatch, Span span);
-    /// Checks a text that is given to a method of `String`. A character may stand for it.
+    /// Checks a string argument of a `String` method. A character is accepted as well.
     Expr* string_argument(ast::Expr const* written);
-    /// Returns `fn(A, B) -> R` for `fn((A, B)) -> R` if the tuple has so many parts, and otherwise
-    /// the function type itself.
+    /// Returns `fn(A, B) -> R` for `fn((A, B)) -> R` if the tuple has `parameters` elements, and
+    /// otherwise the function type itself.
     TypeRef spread_to(TypeRef function, std::size_t parameters);
 };
 

@@ -37,7 +37,7 @@ Expr* FunctionValues::function_value(std::vector<Function*> const& overloads, Sp
     return function_reference(*chosen, {}, span);
 }
 
-/// A generic function as a value. The place tells its type arguments, or `type_arguments` do.
+/// Makes a reference to a function. Type arguments that are not in `type_arguments` are inferred.
 Expr* FunctionValues::function_reference(Function& function,
                                          std::vector<TypeRef> const& type_arguments, Span span)
 {

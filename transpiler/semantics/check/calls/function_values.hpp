@@ -1,4 +1,5 @@
-//! Functions as values: the one of several that the place wants, generic ones with their types.
+//! Checks a function that is used as a value. The expected type selects the overload and determines
+//! the type arguments.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -12,15 +13,16 @@ public:
     using BodyPart::BodyPart;
 
     Expr* function_value(std::vector<Function*> const& overloads, Span span, TypeRef expected);
-    /// In the type of a function, a `&mut` parameter is a reference.
+    /// Returns the parameter's type as it appears in a function type, where `&mut` is a reference
+    /// type.
     TypeRef parameter_type(Local const& parameter, TypeRef type);
     std::vector<TypeRef> written_types(ast::List<ast::IndexArgument> arguments);
-    /// `id[i64]` as a value; null if that is an indexed value.
+    /// Checks a value such as `id[i64]`. Returns null if the brackets index a value.
     Expr* instantiated(ast::Index const& expression);
-    /// `Type.function` as a value is `|x| Type.function(x)`. Null if the type has none of this
-    /// name.
+    /// Expands `Type.function` to `|x| Type.function(x)`. Returns null if the type has no such
+    /// function.
     Expr* function_of_type(TypeRef type, ast::Member const& expression, TypeRef expected);
-    /// `+` is `|left, right| left + right`.
+    /// Expands an operator such as `+` to `|left, right| left + right`.
     Expr* operator_value(ast::OperatorReference const& expression, TypeRef expected);
 
 private:

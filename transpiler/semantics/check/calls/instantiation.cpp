@@ -1,4 +1,4 @@
-// The type arguments of a generic function: fresh variables, and the bounds they must satisfy.
+// Creates the type variables for a call of a generic function, and collects their trait bounds.
 #include "semantics/check/calls/function_calls.hpp"
 
 #include "semantics/check/body/parts.hpp"
@@ -22,9 +22,10 @@ Substitution FunctionCalls::instantiate(Function const& function, TypeRef owner,
     Substitution substitution;
     std::vector<TypeParameter> const& outer =
         environment_.function_syntax[&function].outer_generics;
-    // Inside an actor its own type parameters stand for themselves.
+    // The type parameters of an actor are not substituted inside that actor.
     for (std::size_t at = 0; at < outer.size() && !function.actor; ++at) {
-        // A default method of a trait knows the trait's parameters as what they stand for.
+        // In a trait's default method, the trait's parameters are already replaced by concrete
+        // types.
         if (outer[at].type->kind != TypeKind::parameter ||
             substitution.contains(outer[at].type->number))
             continue;
@@ -34,13 +35,13 @@ Substitution FunctionCalls::instantiate(Function const& function, TypeRef owner,
             inference_.unify(variable, owner->arguments[at]);
     }
     if (owner && function.owner && function.owner->kind == TypeKind::parameter) {
-        substitution[function.owner->number] = owner; // a trait's method: Self
+        substitution[function.owner->number] = owner; // binds `Self` of a trait method
         if (!function.owner->bounds.empty())
             add_trait_arguments(*function.owner->bounds[0]->trait, owner, substitution, span);
     } else if (owner && function.owner && function.kind != FunctionKind::builtin)
         inference_.unify(substitute(environment_.types, function.owner, substitution), owner);
     for (std::size_t at = 0; at < function.generics.size(); ++at) {
-        // `array.create(n)`: no argument says what it holds.
+        // In a call such as `array.create(n)`, no argument determines the element type.
         bool const only_named = function.cpp_name.ends_with("<>");
         TypeRef const variable = at < type_arguments.size() ? type_arguments[at]
                                  : only_named               ? any_or_integer(span)
@@ -56,7 +57,7 @@ Substitution FunctionCalls::instantiate(Function const& function, TypeRef owner,
     return substitution;
 }
 
-/// The type arguments with which `type` implements a trait.
+/// Adds to `known` the type arguments with which `type` implements the trait.
 void FunctionCalls::add_trait_arguments(Trait const& trait, TypeRef type, Substitution& known,
                                         Span span)
 {
@@ -68,10 +69,11 @@ void FunctionCalls::add_trait_arguments(Trait const& trait, TypeRef type, Substi
             all.size() == 1 ? all.front()->arguments[at] : any(span);
 }
 
-/// `Box[i64]` implements `Container[i64]`, so with `[T, C: Container[T]]` the `T` is `i64`.
+/// Infers type arguments from trait bounds. If `Box[i64]` implements `Container[i64]`, then passing
+/// it for the `C` of `[T, C: Container[T]]` makes `T` an `i64`.
 void FunctionCalls::infer_from_bounds(Function const& function, Substitution const& substitution)
 {
-    infer_elements(function, substitution); // check_bounds reports what does not fit
+    infer_elements(function, substitution); // check_bounds reports a mismatch later
     for (TypeParameter const& parameter : function.generics)
         for (TypeRef const bound : parameter.type->bounds) {
             if (bound->arguments.empty())

@@ -71,7 +71,7 @@ TypeRef Intrinsics::expected_inside(TypeRef expected, TypeKind kind) const
     return type;
 }
 
-/// `Some(v)`, `Ok(v)`, `Err(e)`.
+/// Checks `Some(v)`, `Ok(v)` or `Err(e)`.
 Expr* Intrinsics::wrapper_call(ast::Call const& expression, std::string_view name, TypeRef expected)
 {
     if (expression.arguments.size() != 1 || !expression.arguments[0].value)
@@ -117,7 +117,8 @@ Expr* Intrinsics::minimum(Intrinsic which, ast::Call const& expression)
         which, left, check(expression.arguments[1].value, left->type), expression.span);
 }
 
-/// `grain(Account, "ann")`, and `lookup(Account, "customers", "ann")` for one of a namespace.
+/// Checks `grain(Account, "ann")`, or `lookup(Account, "customers", "ann")` for a grain in a
+/// namespace.
 Expr* Intrinsics::grain_call(ast::Call const& expression, std::string_view name)
 {
     ActorClass const named = expression.arguments.empty() || !expression.arguments[0].value
@@ -146,7 +147,7 @@ Expr* Intrinsics::grain_call(ast::Call const& expression, std::string_view name)
     return made;
 }
 
-/// `send a, m` and `send_after ms, a, m`.
+/// Checks `send a, m`, `try_send a, m` or `send_after ms, a, m`.
 Expr* Intrinsics::command_call(ast::Call const& expression, std::string_view name)
 {
     need_cluster(expression.callee->span, quoted(name));
@@ -166,7 +167,8 @@ Expr* Intrinsics::command_call(ast::Call const& expression, std::string_view nam
                                 name == "send" ? Intrinsic::send : Intrinsic::try_send);
 }
 
-/// The mixins `Storage` and `Caching`, bare inside the grain.
+/// Checks an unqualified call, inside a grain, of a function of the mixins `Storage` and `Caching`.
+/// Returns null for any other call.
 Expr* Intrinsics::storage_call(ast::Call const& expression, std::string_view name)
 {
     if (!body_.actor)

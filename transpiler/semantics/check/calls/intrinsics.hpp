@@ -1,4 +1,5 @@
-//! Built-in functions whose arguments have no ordinary signature: `println`, `assert`, `Ok`.
+//! Checks calls of the built-in functions that have no ordinary signature, such as `println`,
+//! `assert` and `Ok`.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -12,14 +13,15 @@ class Intrinsics : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// A bare `null` may be printed, though nothing says what it lacks.
+    /// Returns `?i64` if the value is a bare `null` or `None`, and null otherwise. It lets such a
+    /// value be printed although its type cannot be inferred.
     TypeRef type_of_null(ast::Expr const* value);
     std::vector<Expr*> values(ast::List<ast::Argument> arguments);
     Expr* intrinsic_call(ast::Call const& expression, std::string_view name, TypeRef expected);
-    /// The option (error union) in what is expected: `T ! E` may hold an option, and the other way
-    /// round. Null if there is none.
+    /// Returns the type of the given kind in `expected`, looking through options and error unions,
+    /// or null if there is none.
     TypeRef expected_inside(TypeRef expected, TypeKind kind) const;
-    /// A value whose text is wanted: anything that is a value.
+    /// Returns the value if it can be converted to a string, and otherwise reports an error.
     Expr* displayed(Expr* value);
     Expr* log_call(std::string_view level, ast::Call const& expression);
 

@@ -1,5 +1,6 @@
-// What the library's signatures may say and a program's may not: any collection as an argument, a
-// receiver of a narrower type than its owner, and a function that takes a tuple's parts.
+// Supports the signatures that only the library may declare: a parameter that accepts any
+// collection, a receiver of a narrower type than its owner, and a callback that takes the elements
+// of a tuple.
 #include "semantics/check/calls/function_calls.hpp"
 
 #include "diagnostics/quoted.hpp"

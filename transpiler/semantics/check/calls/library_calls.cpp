@@ -99,7 +99,8 @@ Expr* LibraryCalls::namespace_call(ast::Call const& expression, ast::Expr const*
     return library.empty() ? nullptr : library_call(expression, library, name, expected);
 }
 
-/// `math.min(a, b)`, `io.println(…)`, `string.len(s)`.
+/// Checks a call that maps to an intrinsic or a method, such as `math.min(a, b)` or
+/// `string.len(s)`.
 Expr* LibraryCalls::library_call(ast::Call const& expression, std::string_view library,
                                  ast::Name name, TypeRef expected)
 {

@@ -1,5 +1,5 @@
-//! Names of the standard library's modules, `math.sqrt(…)`, and its functions where they are
-//! written as methods, `5.seconds`.
+//! Checks uses of the standard library, both through its modules, as in `math.sqrt(…)`, and as
+//! methods, as in `5.seconds`.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -13,21 +13,28 @@ class LibraryCalls : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// The library module a path of names such as `math` or `std.math` stands for, or empty.
+    /// Returns the library module that a path such as `math` or `std.math` names, or an empty
+    /// string.
     std::string library_named(ast::Expr const* path);
-    /// A constant such as `math.PI`, or a function as a value; null if there is no library.
+    /// Checks a constant such as `math.PI`, or a library function that is used as a value. Returns
+    /// null if `library` is empty or the name is a type.
     Expr* library_value(std::string_view library, ast::Name name, Span span, TypeRef expected);
-    /// `Error` in front of a name that no `error` declares.
+    /// Returns whether the expression is the `Error` in `Error.name`, which creates an undeclared
+    /// error.
     bool names_open_error(ast::Expr const* expression);
     Expr* open_error(ast::Name name, ast::List<ast::Argument> arguments, Span span);
-    /// `log.info(…)`, `cluster.idle()`, `Error.name(…)`, `math.sqrt(…)`; null if it is none.
+    /// Checks `log.info(…)`, `cluster.idle()`, `Error.name(…)` or `math.sqrt(…)`. Returns null if
+    /// `space` is not such a namespace.
     Expr* namespace_call(ast::Call const& expression, ast::Expr const* space, ast::Name name,
                          TypeRef expected);
-    /// The language's own functions as methods: `x.abs()`, `a.max(b)`, `s.println()`.
+    /// Checks an intrinsic that is called as a method, such as `x.abs()` or `s.println()`. Returns
+    /// null for other names.
     Expr* intrinsic_method(Expr* receiver, ast::Name name, CallArguments const& arguments);
-    /// `xs.each(println)` means `xs.each(|x| println(x))`; null for names that are no built-in.
+    /// Expands the `println` of `xs.each(println)` to `|x| println(x)`. Returns null if the name is
+    /// not an intrinsic or no function is expected.
     Expr* intrinsic_value(ast::Name name, TypeRef expected);
-    /// `5.seconds`; null for other names and other values than integers.
+    /// Checks a duration such as `5.seconds`. Returns null unless `count` is an integer and `unit`
+    /// is a unit of time.
     Expr* duration(Expr* count, ast::Name unit, Span span);
     Expr* absolute(Expr* value, Span span);
     Expr* minimum_of(Intrinsic which, Expr* left, Expr* right, Span span);

@@ -9,7 +9,7 @@
 
 namespace janus::semantics {
 
-/// `x?.f(…)` is `x?.(y => y.f(…))`.
+/// Checks `x?.f(…)`, which calls `f` on the content of `x` unless `x` is null.
 Expr* Methods::call_optional_member(ast::Member const& callee, CallArguments const& arguments)
 {
     return parts_.errors.inside_option(*callee.base, arguments.span, [&](Expr* receiver) {
@@ -17,7 +17,7 @@ Expr* Methods::call_optional_member(ast::Member const& callee, CallArguments con
     });
 }
 
-/// `Account.all(prefix: "a")`.
+/// Checks `Account.all(prefix: "a")`, which lists the keys of the stored grains.
 Expr* Methods::stored_keys(Actor const& grain, ast::Call const& expression, ast::Name name)
 {
     if (!grain.generics.empty())
@@ -36,7 +36,8 @@ Expr* Methods::stored_keys(Actor const& grain, ast::Call const& expression, ast:
                                                nullptr, {key});
 }
 
-/// `Name.spawn(…)` of an actor, `Name.get(…)` of a grain, `Name.start(…)` of a supervisor.
+/// Checks a call on the name of an actor, grain or supervisor, such as `Name.spawn(…)`,
+/// `Name.get(…)` or `Name.start(…)`.
 Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expression, ast::Name name)
 {
     Symbol const& base = named.symbol;
@@ -166,7 +167,7 @@ Expr* Methods::call_static(TypeRef type, CallArguments const& arguments, ast::Na
     }
     std::vector<Function*> const methods = methods_of(environment_, type, name.text);
     if (!methods.empty() && !arguments.written.empty()) {
-        // Type.method(value, …)
+        // `Type.method(value, …)` means `value.method(…)`.
         Expr* receiver = check_as(arguments.written[0].value, type);
         return call_method(
             receiver, name,
@@ -176,7 +177,7 @@ Expr* Methods::call_static(TypeRef type, CallArguments const& arguments, ast::Na
     return no_function_of_type(type, name);
 }
 
-/// `Type.name(…)`
+/// Reports a call `Type.name(…)` for which the type has no static function.
 Expr* Methods::no_function_of_type(TypeRef type, ast::Name name)
 {
     if (body_.context.scope->is_poisoned(name.text))

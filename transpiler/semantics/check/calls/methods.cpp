@@ -18,7 +18,8 @@ void Methods::check_for_errors_only(CallArguments const& arguments)
                               environment_.error_type());
 }
 
-/// `x.size()` with a field `size` that is no function means the method.
+/// Returns whether the field may hold a function. If it cannot, `x.size()` calls the method `size`
+/// rather than the field.
 bool Methods::holds_function(TypeRef type, Field const& field)
 {
     TypeKind const kind = resolve(parts_.members.field_type(type, field))->kind;
@@ -71,7 +72,7 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
         return parts_.members.array_length(receiver, arguments.span);
     if (parts_.members.view_if_mutated(*receiver, name.text))
         return call_method(receiver, name, arguments, expected);
-    // A number that is still open has the methods of what it becomes by itself.
+    // A number whose type is not yet inferred has the methods of its default type.
     std::vector<Function*> methods =
         methods_of(environment_, type->open ? inference_.shown(type) : type, name.text);
     std::erase_if(methods, [](Function const* method) { return method->is_static; });
@@ -172,8 +173,8 @@ Expr* Methods::call_one_of(std::vector<Function*> const& methods, Expr* receiver
     return parts_.function_calls.call_function(*chosen, placed, expected, {});
 }
 
-/// Free functions called `name` whose first parameter takes such a value.
-/// The library's functions count only if the program has none that does.
+/// Returns the free functions called `name` whose first parameter accepts `type`. The library's
+/// functions are considered only if the program declares no such function.
 std::vector<Function*> Methods::functions_taking(TypeRef type, std::string_view name)
 {
     std::vector<Function*> const own = functions_taking(type, body_.context.scope->find(name));
@@ -208,7 +209,8 @@ Expr* Methods::not_dynamic(Function const& method, TypeRef type, ast::Name name)
             .at(method.span, "declared here"));
 }
 
-/// Methods that every value has: `to_string()`, the name of an error.
+/// Checks the built-in methods that no type declares, such as `to_string()` or the `name()` of an
+/// error. Returns null for other names.
 Expr* Methods::value_method(Expr* receiver, ast::Name name, CallArguments const& arguments)
 {
     TypeRef const type = resolve(receiver->type);

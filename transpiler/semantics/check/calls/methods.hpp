@@ -1,4 +1,4 @@
-//! `value.f(…)`, `Type.f(…)`, `module.f(…)`.
+//! Checks the calls `value.f(…)`, `Type.f(…)` and `module.f(…)`.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -12,20 +12,20 @@ class Methods : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// Arguments of a call that cannot be made: their own mistakes are shown too.
+    /// Checks the arguments of an invalid call, except closures, to report the errors inside them.
     void check_for_errors_only(CallArguments const& arguments);
     Expr* call_method(Expr* receiver, ast::Name name, CallArguments const& arguments,
                       TypeRef expected);
     Expr* call_member(ast::Call const& expression, ast::Member const& callee, TypeRef expected,
                       std::vector<TypeRef> const& type_arguments = {});
-    /// Checks `value.method[T](…)`, or `function[T](…)` of the actor around the call. Returns null
-    /// if the brackets hold a value, as in `self.handlers[0](…)`.
+    /// Checks `value.method[T](…)`, or `function[T](…)` of the enclosing actor. Returns null if the
+    /// brackets hold a value, as in `self.handlers[0](…)`.
     Expr* call_with_type_arguments(ast::Call const& expression, ast::Index const& callee,
                                    TypeRef expected);
-    /// `Type.function(…)`, `Type.Case(…)`, `void.ok()`.
+    /// Checks `Type.function(…)`, `Type.Case(…)` or `void.ok()`.
     Expr* call_static(TypeRef type, CallArguments const& arguments, ast::Name name,
                       TypeRef expected);
-    /// Returns what the prelude declares for one type of number, such as `f64.NAN` or
+    /// Returns a member that the prelude declares for a numeric type, such as `f64.NAN` or
     /// `u8.is_ascii`, or null.
     Function* numeric_member(TypeRef type, std::string_view name) const;
     /// Returns whether the number and the names of the arguments suit one of the functions.

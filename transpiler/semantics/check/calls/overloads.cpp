@@ -9,7 +9,7 @@
 
 namespace janus::semantics {
 
-/// True if nothing known of the type speaks against the bounds.
+/// Returns whether the type satisfies the bounds, or is not yet known well enough to decide.
 bool Overloads::may_satisfy_bounds(TypeRef type, Type const& wanted)
 {
     TypeRef const given = resolve(type);
@@ -19,14 +19,15 @@ bool Overloads::may_satisfy_bounds(TypeRef type, Type const& wanted)
                        [&](TypeRef bound) { return satisfies(environment_, given, bound->trait); });
 }
 
-/// Dispatch does not widen: `u8` finds no `f(i64)` among several `f`.
+/// Returns whether the argument would need a numeric widening, which overload resolution does not
+/// apply. A `u8` does not select `f(i64)` from several overloads.
 static bool only_by_widening(Function const& function, TypeRef given, TypeRef wanted)
 {
     return function.kind != FunctionKind::builtin && is_numeric(given) && is_numeric(wanted) &&
            given->kind != TypeKind::variable;
 }
 
-/// `x.f(…)` chooses among free functions by the type of `x` too.
+/// Scores the `x` of `x.f(…)` against the first parameter of a free function.
 int Overloads::score_receiver(Function const& function, TypeRef given)
 {
     TypeRef const wanted = resolve(function.parameters[0]->type);
@@ -48,15 +49,15 @@ int Overloads::score_receiver(Function const& function, TypeRef given)
                : -1;
 }
 
-/// Some type inside is a parameter of the function.
+/// Returns whether the type is or contains a type parameter.
 static bool is_generic_part(TypeRef type)
 {
     return type->kind == TypeKind::parameter ||
            std::any_of(type->arguments.begin(), type->arguments.end(), is_generic_part);
 }
 
-/// How many parts of a generic parameter's type name what is given: `[T]` takes any list and
-/// `[[T]]`, which says more, any list of lists. -1: it does not take it.
+/// Counts the type constructors of `wanted` that match `given`, so that `[[T]]` scores higher than
+/// `[T]` for a list of lists. Returns -1 if the types do not match.
 static int score_shape(Inference const& inference, TypeRef given, TypeRef wanted)
 {
     if (wanted->kind == TypeKind::parameter || given->kind == TypeKind::error)
@@ -78,7 +79,7 @@ static int score_shape(Inference const& inference, TypeRef given, TypeRef wanted
     return parts;
 }
 
-/// How well a parameter takes an integer whose type is still open.
+/// Scores a parameter for an integer whose type is not yet inferred. `i64` is preferred.
 static int score_integer(TypeRef wanted)
 {
     return !is_numeric(wanted)             ? -1
@@ -88,7 +89,8 @@ static int score_integer(TypeRef wanted)
                                            : 2;
 }
 
-/// `|x| x`, `.Red` and `null` have no type before the parameter gives them one.
+/// Returns whether the argument takes its type from the parameter, as `|x| x`, `.Red` and `null`
+/// do.
 static bool needs_expected_type(ast::Expr const* value)
 {
     auto const* call = ast::get_if<ast::Call>(value);
@@ -97,7 +99,7 @@ static bool needs_expected_type(ast::Expr const* value)
            value->kind == ast::ExprKind::null_literal;
 }
 
-/// Whether a type can be what such an argument needs.
+/// Returns whether `wanted` could be the type of an argument that has no type of its own.
 static bool can_supply_type(TypeRef wanted, ast::Expr const* value)
 {
     while (wanted->kind == TypeKind::option || wanted->kind == TypeKind::result) {
@@ -112,7 +114,7 @@ static bool can_supply_type(TypeRef wanted, ast::Expr const* value)
            wanted->kind != TypeKind::function && wanted->kind != TypeKind::tuple;
 }
 
-/// How well a parameter takes a simple argument: -1 not at all; higher is better.
+/// Scores an argument against a parameter. Higher is better, and -1 means that they do not match.
 int Overloads::score_argument(Function const& function, TypeRef wanted, ast::Expr const* value)
 {
     bool const unknown = needs_expected_type(value);
@@ -121,7 +123,7 @@ int Overloads::score_argument(Function const& function, TypeRef wanted, ast::Exp
         if (wanted->bounds.empty())
             return 0;
         if (value->kind == ast::ExprKind::closure)
-            return -1; // no trait is about functions
+            return -1; // functions implement no traits
         return unknown || may_satisfy_bounds(check(value)->type, *wanted) ? 2 : -1;
     }
     if (auto const* number = ast::get_if<ast::IntLiteral>(value); number && number->suffix.empty())
@@ -146,14 +148,15 @@ int Overloads::score_argument(Function const& function, TypeRef wanted, ast::Exp
     return given->kind == TypeKind::variable ? 4 : 1;
 }
 
-/// How well a candidate fits by the types of simple arguments: -1 not at all; higher is better.
+/// Scores a candidate for the whole call. Higher is better, and -1 means that it does not match.
 int Overloads::score_candidate(Function const& function, CallArguments const& arguments)
 {
     std::vector<ast::Argument const*> placed;
     if (!parts_.function_calls.place_arguments(function, arguments, placed))
         return -1;
     int score = function.generics.empty() ? 1 : 0;
-    // `f[T](a: T, b: T)` does not take a text and a number.
+    // Arguments for the same type parameter must agree: `f[T](a: T, b: T)` does not accept a string
+    // and a number.
     std::map<TypeRef, TypeRef> chosen;
     auto const agrees = [&](TypeRef wanted, TypeRef given) {
         TypeRef const earlier = chosen.emplace(wanted, given).first->second;
@@ -185,7 +188,7 @@ int Overloads::score_candidate(Function const& function, CallArguments const& ar
     return score;
 }
 
-/// `open(path: String, mode: String)`.
+/// Formats a signature for a diagnostic, such as `open(path: String, mode: String)`.
 static std::string signature_of(Function const& function, std::string_view name)
 {
     std::string text{name};
@@ -204,8 +207,8 @@ Function* Overloads::choose(std::vector<Function*> const& overloads, CallArgumen
 {
     if (overloads.size() == 1)
         return overloads.front();
-    // Arguments are looked at for each candidate, and again by the call. Calls inside them are
-    // chosen once, or each level would double the work.
+    // The arguments are checked once for each candidate and again for the call. The choice is
+    // cached, because nested calls would otherwise take exponential time.
     ChoicePlace const place{arguments.span.file, arguments.span.begin, arguments.span.end,
                             overloads.front()};
     if (auto const known = environment_.choices.find(place); known != environment_.choices.end())

@@ -1,4 +1,4 @@
-//! Which of several functions of one name a call means.
+//! Overload resolution: chooses which of several functions with the same name a call refers to.
 #pragma once
 
 #include "semantics/check/body/part.hpp"

@@ -1,11 +1,11 @@
-// Pipelines: `x |> f(a)` is `f(x, a)`.
+// Checks pipelines by rewriting `x |> f(a)` to `f(x, a)`.
 #include "semantics/check/calls/calls.hpp"
 
 #include "semantics/check/body/parts.hpp"
 
 namespace janus::semantics {
 
-/// The step of a pipeline once more, with the pipe where `f(x)` belongs.
+/// Moves the pipe inside the operator that wraps its step, so that `x |> f?` becomes `(x |> f)?`.
 template <class Around>
 static ast::Expr* wrap_pipe(Environment& environment, ast::Pipe const& expression)
 {
@@ -20,7 +20,7 @@ static ast::Expr* wrap_pipe(Environment& environment, ast::Pipe const& expressio
 
 Expr* Calls::pipe(ast::Pipe const& expression, TypeRef expected)
 {
-    // `x |> f?` and `x |> f catch 0` are about what `f(x)` gives.
+    // In `x |> f?` and `x |> f catch 0`, the operator applies to the result of `f(x)`.
     switch (expression.right->kind) {
     case ast::ExprKind::catch_:
         return check(wrap_pipe<ast::Catch>(environment_, expression), expected);
@@ -34,7 +34,8 @@ Expr* Calls::pipe(ast::Pipe const& expression, TypeRef expected)
     default:
         break;
     }
-    // x |> f, x |> f(a), x |> f(a, __), x |> .m(a): the left side becomes an argument.
+    // In `x |> f`, `x |> f(a)`, `x |> f(a, __)` and `x |> .m(a)`, the left side becomes an
+    // argument.
     ast::Argument piped;
     piped.value = expression.left;
     std::vector<ast::Argument> arguments;
@@ -80,7 +81,7 @@ Expr* Calls::pipe(ast::Pipe const& expression, TypeRef expected)
         }
     }
     made.arguments = list(arguments);
-    // The call must outlive this function: nodes may point to its arguments.
+    // The call is copied into the arena, because nodes may point to its arguments.
     auto* kept = environment_.make<ast::Call>();
     *kept = made;
     return check(kept, expected);

@@ -30,8 +30,8 @@ Expr* Intrinsics::print_call(Intrinsic which, ast::Call const& expression)
     return intrinsic(which, std::move(arguments), scalar(TypeKind::void_), expression.span);
 }
 
-/// A plain string directly given to `log.*`: `{name}` and `{name.field}` are filled in, if all of
-/// them resolve.
+/// Checks the message of a `log` call. In a plain string literal, `{name}` and `{name.field}` are
+/// interpolated, provided that all of them resolve.
 Expr* Intrinsics::log_message(ast::Expr const* expression)
 {
     auto const* literal = ast::get_if<ast::StringLiteral>(expression);

@@ -11,7 +11,8 @@ namespace janus::semantics {
 
 namespace {
 
-/// Only the length of a list may differ: a `let` takes it apart, and panics if that does not fit.
+/// Returns whether the pattern can fail only because of the length of a list. A `let` accepts such
+/// a pattern, and panics at run time if the length differs.
 bool made_of_lists(Pattern const& pattern)
 {
     auto const all = [](NodeList<Pattern*> parts) {

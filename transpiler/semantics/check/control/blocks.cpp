@@ -46,7 +46,8 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
         ast::Stmt const& syntax = *statements[at];
         bool const last = at + 1 == statements.size();
         auto const* expression = ast::get_if<ast::ExprStmt>(&syntax);
-        // A nursery at the end of a block is there for what it does, not for how it ended.
+        // A nursery at the end of a block runs for its effects; its outcome is not the block's
+        // value.
         bool const ends_block = last && want == Want::value && expression &&
                                 !expression->guard.condition &&
                                 expression->value->kind != ast::ExprKind::nursery;
@@ -56,7 +57,7 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
                 diverges = true;
             continue;
         }
-        // A statement that could not be read may have been the `return`.
+        // A last statement with a syntax error may have been the `return`.
         diverges = diverges || (last && syntax.kind == ast::StmtKind::error);
         if (Stmt* lowered =
                 statement(syntax, last && want == Want::outcome ? want : Want::nothing)) {

@@ -90,7 +90,7 @@ Expr* Branches::if_(ast::If const& expression, Want want, TypeRef expected)
     return made;
 }
 
-/// `cancelled => …`
+/// Returns whether the arm is `cancelled => …` without a guard.
 static bool takes_cancelled(ast::MatchArm const& arm)
 {
     auto const* path = ast::get_if<ast::PathPattern>(arm.pattern);
@@ -136,7 +136,8 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
     return made;
 }
 
-/// Which scrutinees must be covered even where nothing needs a value: language reference §4.4.
+/// Returns whether a `match` on this type must be exhaustive even when it is used as a statement
+/// (language reference §4.4).
 bool has_closed_set(TypeRef type)
 {
     switch (type->kind) {

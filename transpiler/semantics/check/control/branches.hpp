@@ -1,4 +1,4 @@
-//! `if` and `match`: conditions, and the one type that all branches have.
+//! Checks `if` and `match`: their conditions, and the common type of their branches.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -11,7 +11,8 @@ class Branches : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// Gives all branches one type: `expected` if there is one, else what they have in common.
+    /// Converts all branches to one type, which is `expected` if given and otherwise their common
+    /// type. Stores that type in `type`.
     void unify_branches(std::vector<Expr**> const& branches, Want want, TypeRef& type,
                         TypeRef expected);
     Expr* condition(ast::Condition const& syntax, Pattern*& pattern);

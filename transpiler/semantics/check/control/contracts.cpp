@@ -7,7 +7,7 @@
 
 namespace janus::semantics {
 
-/// Checked where it stands; P004 if it fails.
+/// Makes the assertion for one condition. `word` is the contract's keyword, for the panic message.
 Expr* Contracts::contract(ast::Expr const& condition, std::string_view word)
 {
     std::string text = quoted(word);
@@ -82,7 +82,8 @@ Stmt* Contracts::contract_statement(ast::Call const& call, std::string_view word
     return nullptr;
 }
 
-/// The `ensures` so far, about `result` (null: the function returns nothing).
+/// Makes the assertions for the `ensures` clauses seen so far. `result` holds the returned value,
+/// or is null if the function returns nothing.
 std::vector<Stmt*> Contracts::postcondition_checks(Local* result)
 {
     std::vector<Stmt*> made;

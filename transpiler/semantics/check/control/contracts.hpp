@@ -1,5 +1,5 @@
-//! `requires`, `ensures` and `invariant`: assertions (P004) at the beginning of a function, before
-//! every return, and where they stand.
+//! Turns contracts into assertions, which panic with P004. `requires` is checked on entry to the
+//! function, `ensures` before every return, and `invariant` where it is written.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -13,16 +13,18 @@ class Contracts : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// Statements before the body: copies of `mut` parameters and the `requires` of the head.
+    /// Appends to `before` the statements that run before the body: the copies of `mut` parameters,
+    /// and the checks of the signature's `requires` clauses.
     void begin_contracts(Function const& function, std::vector<Stmt*>& before);
     void append(Block& block, Stmt* statement);
     void prepend(Block& block, std::vector<Stmt*> before);
-    /// Checks the promises where a body is left by its end.
+    /// Appends the postcondition checks to a body that can reach its end.
     void end_contracts(Block& body);
     Stmt* contract_statement(ast::Call const& call, std::string_view word, Span span);
-    /// `value`, once everything promised about it holds. A failure promises nothing.
+    /// Wraps a returned value so that the postconditions are checked first. They are not checked if
+    /// the value is an error.
     Expr* with_postconditions(Expr* value);
-    /// A `return` without a value, once everything promised holds.
+    /// Wraps a `return` without a value so that the postconditions are checked first.
     Expr* return_with_postconditions(Expr* jump);
 
 private:

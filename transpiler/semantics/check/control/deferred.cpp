@@ -1,4 +1,4 @@
-// Code that runs when its scope ends: `defer` and `using`.
+// Checks `defer` and `using`, whose code runs when their scope ends.
 #include "semantics/check/control/statements.hpp"
 
 #include "semantics/check/body/parts.hpp"
@@ -22,7 +22,7 @@ Stmt* Statements::defer(ast::Defer const& syntax)
     return made;
 }
 
-/// `using r := e do … end`: a block whose end closes the resource, however it is left.
+/// Turns `using r := e do … end` into a block that closes the resource on every exit.
 Stmt* Statements::using_(ast::Using const& syntax, Want want)
 {
     need_service(syntax.name.span, "using blocks");
@@ -47,7 +47,8 @@ Stmt* Statements::using_(ast::Using const& syntax, Want want)
         }
         auto* closing = statement_node<Defer>(StmtKind::defer, syntax.span);
         Expr* resource = local_ref(opened->local, syntax.name.span);
-        body_.awaited.push_back(syntax.name.span); // `close` may be async: the block waits for it
+        // `close` may be async, and is then awaited implicitly
+        body_.awaited.push_back(syntax.name.span);
         Expr* closed = parts_.function_calls.call_function(
             *methods.front(), {resource, {}, syntax.name.span}, nullptr, {});
         body_.awaited.pop_back();

@@ -124,7 +124,7 @@ Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef expected)
             made->type = optional(value);
     }
     body_.scopes.pop();
-    // As a statement the value is dropped anyway; the handler needs none.
+    // A statement drops its value, so the handler does not have to produce one.
     if (want != Want::value && resolve(made->handler->type)->kind == TypeKind::void_)
         return made;
     if (!void_value)

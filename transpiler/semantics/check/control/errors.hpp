@@ -1,4 +1,5 @@
-//! Error unions and options, passed on or handled: `?`, `try`, `catch`, `.?`, `?.`.
+//! Checks the operators that propagate or handle errors and nulls: `?`, `try`, `catch`, `.?` and
+//! `?.`.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -16,7 +17,8 @@ public:
     Expr* propagated(Expr* operand, Span span);
     Expr* unwrap(ast::Wrapped const& expression);
     Expr* catch_(ast::Catch const& expression, Want want, TypeRef expected);
-    /// Checks the rest behind `?.` with the value inside: `x?.f`, `x?.f(…)`, `x?.[i]`.
+    /// Checks `x?.f`, `x?.f(…)` or `x?.[i]`. `rest` checks the part after `?.`, given the unwrapped
+    /// value.
     Expr* inside_option(ast::Expr const& base, Span span, std::function<Expr*(Expr*)> const& rest);
     Expr* option_member(ast::Member const& expression);
 

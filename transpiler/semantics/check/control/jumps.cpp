@@ -171,7 +171,7 @@ Expr* Jumps::fail_(ast::Jump const& expression)
     if (in_arm) {
         if (frame->nursery)
             body_.task_errors[frame->nursery].push_back(type);
-        // Leaves the arm: the actor crashes with reason error(name).
+        // The error leaves the arm, and the actor crashes with the reason `error(name)`.
         made->value =
             convert(Conversion::fail,
                     type->kind == TypeKind::open_error
@@ -189,7 +189,7 @@ Expr* Jumps::fail_(ast::Jump const& expression)
         return fail(Diagnostic{Code::S2001, expression.span,
                                "`fail` outside a function returning an error union"}
                         .suggest(fmt::format("declare the result as `T ! {}`", to_string(type))));
-    // Not coerced to the whole: in `E ! E` that would be a success.
+    // Coercing to the whole result type would turn the error into a success for `E ! E`.
     made->value = convert(Conversion::fail, coerce(made->value, function_error), frame->result);
     return made;
 }

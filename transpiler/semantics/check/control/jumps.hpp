@@ -1,4 +1,5 @@
-//! `return`, `break`, `continue` and `fail`, and the error that may leave the function around.
+//! Checks `return`, `break`, `continue` and `fail`, and finds the errors that may leave the
+//! enclosing function.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -9,13 +10,15 @@ class Jumps : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// The error side of the function around, or null if it has none (or it is not known yet).
-    /// `failing`: an error is about to leave. From a script it ends the program, as it does from a
-    /// `main` that returns `!void`.
+    /// Returns the error type of the enclosing function, or null if it has none or it is not yet
+    /// known. Set `failing` if an error is about to leave the function. A script then gets the
+    /// result type `!void`, so that the error ends the program as it would from `main`.
     TypeRef function_error_type(bool failing = false);
+    /// Returns whether any error may leave the current body, as it may in a task, an arm or a hook.
     bool errors_escape() const;
     Expr* jump(ast::Jump const& expression);
-    /// The value of a `return` without one: success, if there may be an error.
+    /// Returns the value of a bare `return`: success for `void ! E`, and null for `void`. Reports
+    /// an error if the function must return a value.
     Expr* empty_return_value(Span span, TypeRef declared);
     Expr* fail_(ast::Jump const& expression);
 

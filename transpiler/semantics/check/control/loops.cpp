@@ -26,7 +26,7 @@ Stmt* Statements::while_(ast::While const& syntax)
     return made;
 }
 
-/// The element type of a loop over the value; a map yields pairs.
+/// Returns the type of the elements that a loop over the value yields. A map yields pairs.
 TypeRef Statements::iterated(Expr*& iterable, std::size_t)
 {
     TypeRef const type = resolve(iterable->type);

@@ -45,7 +45,6 @@ bool is_hoisted(ast::Stmt const* statement)
 
 } // namespace
 
-/// Gives the scope that was current before, for the end of the block.
 ModuleScope* NestedDeclarations::enter_declarations(std::vector<ast::Stmt const*> const& statements)
 {
     ModuleScope* const around = body_.context.scope;
@@ -103,7 +102,7 @@ Stmt* NestedDeclarations::nested_function(ast::Function const& function, Span sp
     closure_syntax.body = function.body;
     closure_syntax.func_form = true;
     auto* made = statement_node<Let>(StmtKind::let, span);
-    // It may call itself, so its name comes first.
+    // The name is declared before the body is checked, so that the function can call itself.
     made->local = declare(function.name.text, function.name.span, any(function.name.span), false);
     std::vector<TypeRef> parts;
     bool known = true;
@@ -112,7 +111,7 @@ Stmt* NestedDeclarations::nested_function(ast::Function const& function, Span sp
         if (known)
             parts.push_back(types().read_parameter(parameter.type));
     }
-    // Without an arrow it has a result only if a `return` has a value.
+    // A function without `->` has a result only if one of its `return`s has a value.
     bool const nothing = !function.result && !returns_value(*function.body);
     while (parts.size() < function.parameters.size())
         parts.push_back(any(function.parameters[parts.size()].span));
@@ -131,7 +130,8 @@ Stmt* NestedDeclarations::nested_function(ast::Function const& function, Span sp
     return made;
 }
 
-/// Fills in the defaults and sorts the named arguments; the closure takes all of them in order.
+/// Fills in the defaults and reorders the named arguments, because a closure takes all its
+/// arguments by position.
 Expr* NestedDeclarations::call(Local* local, CallArguments const& arguments, Span name)
 {
     auto const found = nested_functions_.find(local);

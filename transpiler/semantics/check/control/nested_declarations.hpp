@@ -1,6 +1,6 @@
-//! Declarations inside a block. Types, traits and generic functions cannot capture, so they are
-//! declared once, in a scope around the names of the block; other functions are closures with a
-//! name.
+//! Checks declarations inside a block. Types, traits and generic functions cannot capture
+//! variables, so they are hoisted into a scope that encloses the block. Other functions become
+//! named closures.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -14,10 +14,11 @@ class NestedDeclarations : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// Gives the scope that was current before, for the end of the block.
+    /// Declares the hoisted items of a block in a new scope. Returns the previous scope, which the
+    /// caller restores at the end of the block.
     ModuleScope* enter_declarations(std::vector<ast::Stmt const*> const& statements);
     Stmt* nested_declaration(ast::DeclStmt const& syntax);
-    /// Null if the local is no function declared inside the body.
+    /// Checks a call of a nested function. Returns null if the local is not a nested function.
     Expr* call(Local* local, CallArguments const& arguments, Span name);
 
 private:

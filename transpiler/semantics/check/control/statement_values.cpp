@@ -1,5 +1,5 @@
-// What happens to the value of an expression that is used as a statement: at the end of a
-// `void ! E` body it is the result, and everywhere else it is dropped.
+// Handles the value of an expression that is used as a statement. At the end of a `void ! E` body
+// the value is the result, and everywhere else it is dropped.
 #include "semantics/check/control/statements.hpp"
 
 #include "semantics/check/body/parts.hpp"
@@ -42,7 +42,7 @@ Expr* Statements::propagate_failure(Expr* value)
 }
 
 /// Records the value of a `let` or `var` as dropped, in case nothing uses the variable. A name that
-/// starts with `_` says that this is intended.
+/// starts with `_` marks the drop as intended.
 void Statements::drop_if_unused(Let const& binding)
 {
     if (binding.value && !binding.local->name.starts_with('_'))

@@ -6,7 +6,7 @@
 
 namespace janus::semantics {
 
-/// `body when condition`, as an if without else.
+/// Turns `body when condition` or `body unless condition` into an `if` without `else`.
 Expr* Statements::guarded(Expr* body, ast::Guard const& guard, Span span)
 {
     if (!guard.condition)
@@ -62,7 +62,7 @@ Stmt* Statements::statement(ast::Stmt const& syntax, Want want)
         environment_.unsupported(syntax.span, "`yield` anywhere but at the end of `comptime`",
                                  "`return` the value, or send it through a channel");
         return nullptr;
-    case Kind::error: // A use of its names is no second mistake.
+    case Kind::error: // Declare its names, so that their uses are not reported as well.
         for (ast::Name const name : ast::as<ast::DamagedStmt>(syntax).names)
             declare(name.text, name.span, environment_.error_type(), true)->used = true;
         return nullptr;
@@ -70,7 +70,8 @@ Stmt* Statements::statement(ast::Stmt const& syntax, Want want)
     return nullptr;
 }
 
-/// `a += b`, checked as the binary operation it abbreviates. False if that was reported.
+/// Checks `a += b` as the binary operation that it abbreviates. Returns false after reporting an
+/// error.
 bool Statements::compound(ast::Assign const& syntax, Assign& made)
 {
     Expr* const target = made.target;
@@ -163,7 +164,7 @@ Stmt* Statements::assign(ast::Assign const& syntax)
 
 Stmt* Statements::expression_statement(ast::ExprStmt const& syntax, Want want)
 {
-    // `requires e`, `ensures e`, `invariant e` read as command calls.
+    // `requires e`, `ensures e` and `invariant e` are parsed as calls without parentheses.
     if (auto const* call = ast::get_if<ast::Call>(syntax.value); call && call->command)
         if (auto const* name = ast::get_if<ast::NameExpr>(call->callee);
             name &&
@@ -178,10 +179,10 @@ Stmt* Statements::expression_statement(ast::ExprStmt const& syntax, Want want)
     Stmt* made = wrap(guarded(value, syntax.guard, syntax.span));
     if (jump_guarded)
         parts_.contexts.learn(syntax.guard.condition, syntax.guard.unless);
-    // After `return when x == null`, x is there.
+    // After `return when x == null`, `x` is known not to be null.
     if (leaves && syntax.guard.condition)
         parts_.narrowing.apply_null_tests(syntax.guard.condition, syntax.guard.unless);
-    // So it is after `if x == null do return end`.
+    // `x` is also known not to be null after `if x == null do return end`.
     if (auto const* test = ast::get_if<ast::If>(syntax.value);
         test && !test->condition.pattern && value->kind == ExprKind::if_) {
         auto const& branches = as<If>(*value);

@@ -1,4 +1,4 @@
-//! Blocks and the statements in them.
+//! Checks blocks and statements.
 #pragma once
 
 #include "semantics/check/body/part.hpp"

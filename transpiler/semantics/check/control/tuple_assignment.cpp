@@ -82,7 +82,7 @@ void Statements::take_values(Target const& target, ast::Expr const* syntax,
     assign_parts(target, evaluated_once(value, statements), assignments);
 }
 
-/// `value` may be read any number of times.
+/// Appends the assignments of the elements of `value`, which must be safe to read several times.
 void Statements::assign_parts(Target const& target, Expr* value, std::vector<Stmt*>& assignments)
 {
     TypeRef const type = resolve(value->type);

@@ -6,22 +6,24 @@
 
 namespace janus::semantics {
 
-/// Shared by the steps of one chain: whether one failed, and its error if the chain names it.
+/// The state that the steps of one chain share: the locals that record a failure and its error.
 struct WithChains::WithState {
     explicit WithState(Want want_) : want(want_) {}
 
     Want want; // what happens to the last expression of the body
     Local* failed = nullptr;
-    Local* failure = nullptr; // ?E; null: nobody asks for the error
+    // Has the type `?E`; null if the `else` branch does not bind the error
+    Local* failure = nullptr;
     struct Written {
         Assign* assign = nullptr;
-        Local* error = nullptr; // null: a value that did not fit, so there is none
+        Local* error = nullptr; // null if the step failed because its pattern did not match
     };
     std::vector<Written> failures;
     bool body_leaves = false;
 };
 
-/// `failed = true`, and `failure = error` where somebody asks.
+/// Makes the block that records a failure: `failure = error` if the `else` branch binds the error,
+/// and otherwise `failed = true`.
 Expr* WithChains::with_failure(WithState& state, Local* error, Span span)
 {
     std::vector<Stmt*> statements;
@@ -94,8 +96,8 @@ Expr* WithChains::with_step(ast::WithChain const& syntax, std::size_t at, WithSt
     return made;
 }
 
-/// The error that the chain names has the common type of the failing steps. A value that does not
-/// fit its pattern is `NoMatch`.
+/// Infers the type of the error that the `else` branch binds, from the steps that can fail. A step
+/// whose pattern does not match fails with `NoMatch`.
 void WithChains::infer_failure_type(WithState& state, Span span)
 {
     TypeRef error = nullptr;
@@ -125,7 +127,7 @@ Stmt* WithChains::with_chain(ast::WithChain const& syntax, Want want)
         return local;
     };
     std::vector<Stmt*> statements;
-    // With a name for the error, that is what tells.
+    // If the error is bound, its local already shows whether a step failed, so no flag is needed.
     if (syntax.otherwise && !syntax.error) {
         auto* flag = statement_node<Let>(StmtKind::let, span);
         flag->local = state.failed = make(scalar(TypeKind::boolean));
@@ -167,7 +169,7 @@ Stmt* WithChains::with_chain(ast::WithChain const& syntax, Want want)
         statements.push_back(wrap(handled));
         leaves = state.body_leaves && resolve(handled->then->type)->kind == TypeKind::never;
     }
-    if (leaves) { // which C++ does not see
+    if (leaves) { // the C++ compiler cannot see that both branches diverge
         Function* nowhere = environment_.prelude.functions.at("unreachable").front();
         statements.push_back(wrap(call_builtin(*nowhere, {}, scalar(TypeKind::never), span)));
     }

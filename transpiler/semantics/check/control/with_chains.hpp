@@ -1,5 +1,5 @@
-//! `with a <- f(), b <- g(a) do … else |e| … end`: every step must succeed before the body runs;
-//! the first failure runs the other branch.
+//! Checks `with a <- f(), b <- g(a) do … else |e| … end`. The body runs if every step succeeds, and
+//! the first failure runs the `else` branch instead.
 #pragma once
 
 #include "semantics/check/body/part.hpp"

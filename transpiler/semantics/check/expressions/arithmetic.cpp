@@ -67,7 +67,8 @@ Expr* Operators::comparison(BinaryOp op, Expr* left, Expr* right, Span span, Spa
         as<Call>(*left).type_arguments = list(std::vector{right->type});
         right = node<Integer>(ExprKind::integer, span, number);
     }
-    // Against `null` only the option itself is looked at, not what it holds.
+    // A comparison with `null` does not look at the content, so the content need not implement
+    // `Eq`.
     bool const against_null = left->kind == ExprKind::none || right->kind == ExprKind::none;
     if (!order && !against_null)
         body_.compared.push_back(left);
@@ -91,7 +92,8 @@ bool Operators::make_ordered(Expr*& left, Expr*& right)
            satisfies(environment_, inference_.shown(type), environment_.builtins.ord);
 }
 
-/// Errors of unlike sets of which one may be any error: that of `!T`, or what an `ask` failed with.
+/// Returns whether two different error types are compared of which one can hold any error, namely
+/// the error of `!T` or an `AskError`.
 static bool compares_any_error(TypeRef left, TypeRef right, Variants const* ask_error)
 {
     auto const any = [ask_error](TypeRef type) {

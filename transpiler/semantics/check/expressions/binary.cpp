@@ -73,7 +73,7 @@ Expr* Operators::binary(ast::Binary const& expression, TypeRef expected)
     TypeRef const hint = !compare && wanted && is_numeric(wanted) ? wanted : nullptr;
     Expr* left = nullptr;
     Expr* right = nullptr;
-    // `.Variant` and friends take their type from the other side.
+    // A case such as `.Variant` takes its type from the other operand.
     bool const right_first = compare && expression.left->kind == ast::ExprKind::enum_literal;
     if (right_first) {
         right = check(expression.right);
@@ -133,7 +133,7 @@ Expr* Operators::logical(ast::Binary const& expression)
     auto* made = node<Logical>(conjunction ? ExprKind::and_ : ExprKind::or_, expression.span,
                                scalar(TypeKind::boolean));
     made->left = boolean(expression.left);
-    // `o != null and o.key > 3`
+    // A null test on the left narrows the right operand, as in `o != null and o.key > 3`.
     std::size_t const tested = body_.null_tests.mark();
     parts_.narrowing.apply_null_tests(expression.left, conjunction);
     made->right = boolean(expression.right);
@@ -183,7 +183,7 @@ Expr* Operators::bad_operands(BinaryOp op, Expr* left, Expr* right, Span span)
     return fail(std::move(problem));
 }
 
-/// Both operands have the type of the result.
+/// Makes the node for an operation whose result has the type of its left operand.
 Expr* Operators::binary_node(BinaryOp op, Expr* left, Expr* right, Span span)
 {
     auto* made = node<Binary>(ExprKind::binary, span, left->type);

@@ -46,7 +46,7 @@ Expr* Cases::bare_case(TypeRef type, Case const& case_, Span span, bool reply_is
 
 namespace {
 
-/// `Pair(i64, i64)`: its fields are called by their places.
+/// Returns whether the fields are named by their positions, as in `Pair(i64, i64)`.
 bool is_positional(Case const& case_)
 {
     return !case_.fields.empty() && case_.fields[0].name == "0";
@@ -70,7 +70,7 @@ Diagnostic unknown_case_field(Case const& case_, ast::Name name, Span value)
 
 } // namespace
 
-/// The number of fields if none has the name.
+/// Returns the index of the field, or the number of fields if there is no such field.
 static std::size_t position(Case const& case_, std::string_view name)
 {
     auto const found = std::find_if(case_.fields.begin(), case_.fields.end(),
@@ -86,7 +86,7 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
     std::vector<Expr*> values(case_.fields.size(), nullptr);
     std::size_t next = 0;
     bool unknown = false;
-    // `ask` fills the slot of the reply, wherever it stands.
+    // Positional values skip the reply field, at any position, because `ask` fills it in.
     bool const skips = reply_is_optional && fields.size() < case_.fields.size();
     for (ast::FieldInit const& field : fields) {
         std::size_t at = next++;
@@ -149,7 +149,6 @@ Expr* Cases::case_with_arguments(TypeRef type, Case const& case_, CallArguments 
     std::vector<ast::FieldInit> fields;
     for (ast::Argument const& argument : arguments.written)
         fields.push_back({argument.name, argument.value, false});
-    // A tuple payload is positional even if an argument is called like a slot.
     if (fields.size() > case_.fields.size())
         return fail(
             Diagnostic{Code::S2001, arguments.span,

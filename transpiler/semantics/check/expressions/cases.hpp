@@ -1,4 +1,4 @@
-//! Values of enums, messages and errors: `.Red`, `Shape.Circle { … }`, `Some(x)`.
+//! Checks the values of enums, messages and errors, such as `.Red` and `Shape.Circle { … }`.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -12,14 +12,14 @@ public:
     using BodyPart::BodyPart;
 
     Case const* find_case(TypeRef type, std::string_view name) const;
-    /// The variants type a place wants, looking through options and results; null if it wants none.
+    /// Returns the variants type in `expected`, looking through options and results, or null.
     TypeRef variants_of_expected(TypeRef expected) const;
-    /// A case without payload, as written alone. Fields that only a Reply has may be filled in by
-    /// `ask`.
+    /// Checks a case that is written without a payload. With `reply_is_optional` its `Reply` field
+    /// may be missing, because `ask` fills it in.
     Expr* bare_case(TypeRef type, Case const& case_, Span span, bool reply_is_optional);
     Expr* case_with_fields(TypeRef type, Case const& case_, ast::List<ast::FieldInit> fields,
                            Span span, bool reply_is_optional);
-    /// `Num(5)`, `.size(r)`, and named payloads written with parentheses.
+    /// Checks a case whose payload is in parentheses, such as `Num(5)` or `.size(r)`.
     Expr* case_with_arguments(TypeRef type, Case const& case_, CallArguments const& arguments,
                               bool reply_is_optional);
     Expr* enum_literal(ast::Literal const& literal, TypeRef expected);

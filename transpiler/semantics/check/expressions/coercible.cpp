@@ -1,4 +1,4 @@
-// Whether one type can become another; coercions.cpp does it.
+// Decides whether one type converts implicitly to another. coercions.cpp performs the conversion.
 #include "semantics/check/expressions/coercions.hpp"
 
 #include "semantics/check/body/parts.hpp"
@@ -83,7 +83,8 @@ bool Coercions::is_coercible(TypeRef from, TypeRef to)
         return true;
     if (from->kind == TypeKind::variants && from->variants->payload_free && is_integer(to))
         return true;
-    if (from->kind == TypeKind::one_of && to->kind == TypeKind::variants) // of references to actors
+    // Narrows an ActorRef to one protocol
+    if (from->kind == TypeKind::one_of && to->kind == TypeKind::variants)
         return std::any_of(from->arguments.begin(), from->arguments.end(),
                            [&](TypeRef protocol) { return is_coercible(protocol, to); });
     if (from->kind != to->kind || from->structure != to->structure ||

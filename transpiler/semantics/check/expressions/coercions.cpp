@@ -14,7 +14,7 @@ namespace {
 
 double value_of(Integer const& literal)
 {
-    // Of a negative one the size is taken first: a sum with -2^64 would lose its low digits.
+    // A negative number is negated first, because adding its low word to -2^64 would lose digits.
     bool const negative = literal.high >> 63 != 0;
     std::uint64_t const low = negative ? ~literal.low + 1 : literal.low;
     std::uint64_t const high = negative ? ~literal.high + (low == 0 ? 1 : 0) : literal.high;
@@ -52,8 +52,8 @@ bool is_plain_value_type(TypeKind result)
 
 } // namespace
 
-/// References to actors of several protocols, their messages, and functions where a waiting one is
-/// wanted.
+/// Converts a message to a union of protocols, an actor reference to one of its protocols, or a
+/// function to another function type. Returns null if there is no conversion.
 Expr* Coercions::coerce_handle(Expr* expression, TypeRef from, TypeRef to)
 {
     if (to->kind == TypeKind::one_of) {
@@ -75,7 +75,7 @@ Expr* Coercions::coerce_handle(Expr* expression, TypeRef from, TypeRef to)
         from = resolve(expression->type);
         std::vector<TypeRef> parts{from->arguments.begin(), from->arguments.end()};
         TypeRef const wanted = resolve(to->arguments.back());
-        // One that cannot fail serves where one may.
+        // A function that cannot fail is accepted where a fallible one is expected.
         if (is_plain_value_type(resolve(parts.back())->kind) && wanted->kind == TypeKind::result &&
             resolve(wanted->arguments[1])->kind != TypeKind::variable)
             parts.back() = environment_.types.composite(TypeKind::result,
@@ -124,7 +124,7 @@ Expr* Coercions::try_coerce(Expr* expression, TypeRef expected)
     bool const floating = is_float(to) || inference_.is_variable(to, VariableKind::floating);
     if (floating && inference_.is_variable(from, VariableKind::integer))
         return literal_as_float(expression, to);
-    // `?T` where `??T` is wanted, `T ! A` where `(T ! A) ! B` is.
+    // Add one layer, as from `?T` to `??T`, or from `T ! A` to `(T ! A) ! B`.
     bool const union_type = to->kind == TypeKind::option || to->kind == TypeKind::result;
     if (union_type && from->kind == to->kind && resolve(to->arguments[0])->kind == to->kind)
         if (Expr* inner = try_coerce(expression, to->arguments[0]))
@@ -137,7 +137,7 @@ Expr* Coercions::try_coerce(Expr* expression, TypeRef expected)
     }
     if (to->kind == TypeKind::result && from->kind != TypeKind::result &&
         !inference_.is_variable(from, VariableKind::any)) {
-        bool const success = resolve(to->arguments[0]) == from; // of `E ! E`
+        bool const success = resolve(to->arguments[0]) == from; // in `E ! E`, an `E` is a success
         if (!success && is_error_type(from) && error_fits(from, to->arguments[1])) {
             Expr* error = try_coerce(expression, to->arguments[1]);
             return error ? convert(Conversion::fail, error, to) : nullptr;

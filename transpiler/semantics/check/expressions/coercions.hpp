@@ -1,4 +1,4 @@
-//! Implicit conversions; the complete list is language reference §3.5.
+//! Implicit conversions. The language reference lists them in §3.5.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -13,22 +13,23 @@ public:
 
     bool widens(TypeRef from, TypeRef to) const;
     bool error_fits(TypeRef from, TypeRef to);
-    /// A list or array that is viewed, or a slice that is copied.
+    /// Returns whether the conversion views a list or an array as a slice, or copies a slice to a
+    /// list.
     bool slices(TypeRef from, TypeRef to) const;
-    /// Whether `from` turns into `to` by the coercions, without binding any variable.
+    /// Returns whether `from` converts implicitly to `to`. It binds no type variable.
     bool is_coercible(TypeRef from, TypeRef to);
-    /// The whole number that was written, as a float; also at the end of a branch. Null if it is
-    /// none.
+    /// Converts an integer literal, or a block that ends with one, to the float type `numeric`.
+    /// Returns null for other expressions.
     Expr* literal_as_float(Expr* literal, TypeRef numeric);
-    /// The type stays open because of a mistake that was reported: no report asks for it.
+    /// Suppresses follow-up errors about a type that a reported error left unresolved.
     void poison(TypeRef type);
-    /// Null if the expression cannot stand where `expected` is wanted.
+    /// Converts the expression to `expected`. Returns null if there is no implicit conversion.
     Expr* try_coerce(Expr* expression, TypeRef expected);
     Expr* coerce(Expr* expression, TypeRef expected);
     /// Adapts a function to the error type that `expected` declares, if it fails with fewer errors
     /// or returns nothing. Returns any other expression unchanged.
     Expr* widen_function(Expr* function, TypeRef expected);
-    /// The one type all branches can become. Null if there is no branch with a value.
+    /// Returns the type that all branches convert to, or null if no branch has a value.
     TypeRef common_type(std::vector<Expr*> const& branches);
     Expr* mismatch(Expr* expression, TypeRef expected);
     /// Converts the value to the trait object `type`, or reports that it lacks the trait.
@@ -42,8 +43,8 @@ private:
     Expr* with_result(Expr* function, TypeRef result);
 };
 
-/// Returns the value. If it is a trait object made of a place, marks it as standing for that place,
-/// as the argument of a `&dyn` parameter does.
+/// Returns the value. If it converts a place to a trait object, it is marked as borrowing that
+/// place instead of copying it, as the argument of a `&dyn` parameter does.
 Expr* as_argument(Expr* value);
 
 } // namespace janus::semantics

@@ -13,7 +13,8 @@ namespace janus::semantics {
 TypeRef Literals::known_type(Expr const* made) const
 {
     TypeRef const type = resolve(made->type);
-    // After `(1, null)` the parts that may be missing are written without `Some`.
+    // After an element such as `(1, null)`, later tuples may write the optional part without
+    // `Some`.
     auto const optional = [this](TypeRef part) { return resolve(part)->kind == TypeKind::option; };
     bool const partly = type->kind == TypeKind::tuple &&
                         std::any_of(type->arguments.begin(), type->arguments.end(), optional);

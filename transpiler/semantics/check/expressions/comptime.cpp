@@ -1,4 +1,4 @@
-// `comptime e`: its value must be constant.
+// Checks `comptime e`, whose value must be constant.
 #include "semantics/check/expressions/expressions.hpp"
 
 #include "semantics/check/body/parts.hpp"
@@ -8,7 +8,7 @@ namespace janus::semantics {
 
 namespace {
 
-/// The value of the block is what it yields at its end.
+/// Returns a copy of the block in which a final `yield e` is replaced by `e`.
 ast::Block with_yielded_value(Environment& environment, ast::Block const& block)
 {
     ast::Block made = block;
@@ -28,7 +28,8 @@ ast::Block with_yielded_value(Environment& environment, ast::Block const& block)
 
 } // namespace
 
-/// Only what is constant anyhow: the C++ compiler evaluates that.
+/// Accepts only expressions that are already constant, and leaves their evaluation to the C++
+/// compiler.
 Expr* Expressions::comptime(ast::Wrapped const& expression, Want want, TypeRef expected)
 {
     ast::Expr const* operand = ast::without_parentheses(expression.operand);

@@ -86,7 +86,7 @@ private:
         }
     }
 
-    /// Something of the statement to point at.
+    /// Returns the first expression in the statement, for a diagnostic to point at.
     static Expr const* first_expression(Stmt& statement)
     {
         class First final : public Visitor {

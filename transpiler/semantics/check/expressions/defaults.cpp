@@ -52,12 +52,12 @@ Expr* Defaults::default_of_parameter(Function& function, std::size_t at, Substit
     return made;
 }
 
-/// A default value sees what is around the place where it is written.
+/// Checks a default value in the scope of its declaration, not in the scope of its use.
 Expr* Defaults::check_in_context(ast::Expr const* value, TypeContext where, TypeRef type)
 {
     TypeContext const around = std::exchange(body_.context, std::move(where));
     LocalScopes const locals = std::exchange(body_.scopes, {});
-    environment_.choices.clear(); // made for other types, perhaps
+    environment_.choices.clear(); // cached overloads may have been chosen for other type arguments
     body_.context.locals = &body_.scopes;
     Expr* made = check_as(value, type);
     body_.context = around;

@@ -1,4 +1,4 @@
-//! Default values of fields and parameters, where a literal or a call leaves them out.
+//! Supplies the default values of the fields and parameters that a literal or a call omits.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -10,10 +10,10 @@ class Defaults : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// Null if the field has no default. One of a generic type is checked for each use, where the
-    /// type arguments are known.
+    /// Returns the field's default value, or null if it has none. In a generic type the default is
+    /// checked again for each use, because only the use knows the type arguments.
     Expr* default_of_field(Field const& field, TypeRef owner, Span span);
-    /// The same for a parameter that was not given; `known`: what the type parameters stand for.
+    /// Returns the default value of parameter `at`. `known` holds the call's type arguments.
     Expr* default_of_parameter(Function& function, std::size_t at, Substitution const& known);
 
 private:

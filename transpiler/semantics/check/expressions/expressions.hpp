@@ -1,5 +1,5 @@
-//! Any expression: chooses who checks it. Types flow both ways: `expected` is what the place wants
-//! (null: nothing known), a hint that the expression need not follow.
+//! Dispatches an expression to the checker for its kind. Type checking is bidirectional: `expected`
+//! is the type that the context wants, or null. It is a hint, which the expression need not follow.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -11,8 +11,8 @@ public:
     using BodyPart::BodyPart;
 
     Expr* value_or_effect(ast::Expr const* expression, Want want, TypeRef expected);
-    /// A number of milliseconds (of seconds, where the place says so), or a `Duration`.
-    /// `as_number`: only the former will do.
+    /// Checks a time, which is a `Duration` or a number of milliseconds (of seconds for options
+    /// such as `max_seconds`). With `as_number`, a `Duration` is converted to milliseconds.
     Expr* check_time(ast::Expr const* expression, bool as_number = false);
 
 private:

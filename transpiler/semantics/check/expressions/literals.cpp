@@ -52,7 +52,7 @@ Expr* Literals::floating(ast::FloatLiteral const& literal, TypeRef expected)
 
 Expr* Literals::string(ast::StringLiteral const& literal)
 {
-    if (literal.form == ast::StringForm::regex) // the parser has refused it
+    if (literal.form == ast::StringForm::regex) // the parser has already reported it
         return error_node(literal.span);
     bool const bytes = literal.form == ast::StringForm::bytes;
     auto* made = node<Text>(bytes ? ExprKind::bytes : ExprKind::string, literal.span,

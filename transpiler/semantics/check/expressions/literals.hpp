@@ -1,4 +1,4 @@
-//! Numbers, text, lists, tuples and tables.
+//! Checks the literals for numbers, strings, lists, tuples and tables.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -15,9 +15,11 @@ public:
     Expr* floating(ast::FloatLiteral const& literal, TypeRef expected);
     Expr* string(ast::StringLiteral const& literal);
     Expr* interpolation(ast::Interpolation const& literal);
-    /// The type of `made` as a hint for others that should have the same; null if it is still open.
+    /// Returns the type of `made` as a hint for its sibling elements or branches, or null if that
+    /// type is not a useful hint.
     TypeRef known_type(Expr const* made) const;
-    /// The element type an expected list, array or option of one gives; null if it gives none.
+    /// Returns the element type of a list, array or slice, looking through options and results, or
+    /// null.
     TypeRef list_element(TypeRef expected);
     Expr* array(ast::Many const& literal, TypeRef expected);
     Expr* array_repeat(ast::ArrayRepeat const& literal, TypeRef expected);

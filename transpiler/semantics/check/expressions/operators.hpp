@@ -1,4 +1,4 @@
-//! Operators of one and two operands, ranges and `as`.
+//! Checks unary and binary operators, ranges and `as`.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -14,20 +14,23 @@ public:
     Expr* cast(ast::Cast const& expression);
     Expr* range(ast::Range const& expression, TypeRef expected);
     Expr* binary(ast::Binary const& expression, TypeRef expected);
-    /// For C++ that asks for the type of a value, even of one that never comes: `min(todo(), 1)`.
+    /// Gives a diverging value the type `type`, because the generated C++ needs a type even for the
+    /// first argument of `min(todo(), 1)`. Returns other values unchanged.
     Expr* with_type(Expr* value, TypeRef type);
     Expr* bad_operands(BinaryOp op, Expr* left, Expr* right, Span span);
     Expr* comparison(BinaryOp op, Expr* left, Expr* right, Span span, Span op_span);
-    /// Brings both operands to one type: literals adapt, the narrower widens.
+    /// Converts both operands to one type by adapting literals and widening the narrower operand.
+    /// Returns false if there is no such type.
     bool make_equal(Expr*& left, Expr*& right);
-    /// Does the same for `<`, `min` and `max`. Returns false unless that type has an order.
+    /// Converts the operands of `<`, `min` or `max` to one type. Returns false unless that type is
+    /// ordered.
     bool make_ordered(Expr*& left, Expr*& right);
-    /// A number that a `var` accumulates must not take the width of what is added to it first: `var
-    /// sum = 0` stays open, and the narrow operand widens to whatever it becomes. An `i32` is not
-    /// narrow: programs that compute in it mean it.
+    /// Widens a narrow integer to the type of an accumulator that is not yet inferred, or returns
+    /// null. This keeps `var sum = 0` from becoming a `u8` only because a `u8` is the first thing
+    /// added to it. An `i32` does not count as narrow, because programs choose it deliberately.
     Expr* widen_to_open(Expr* narrow, Expr const* open);
-    /// `1 + todo()`: what is in front of the operand that does not come back is done, and nothing
-    /// else. Null if both come back.
+    /// Handles an operation with a diverging operand, such as `1 + todo()`. Returns a block that
+    /// evaluates the operands up to the diverging one, or null if neither diverges.
     Expr* diverging_operation(Expr* left, Expr* right, Span span);
 
 private:

@@ -27,8 +27,8 @@ void Structs::unknown_struct_field(Struct const& structure, ast::Name name, Span
     report(std::move(problem));
 }
 
-/// Gives every field that was not written the value of `..base` or its default; the names of those
-/// that have neither.
+/// Fills each omitted field from `..base` or from its default. Returns the names of the fields that
+/// have neither, formatted for a diagnostic.
 std::string Structs::fill_from_defaults(TypeRef type, std::vector<Expr*>& values, Expr* base,
                                         Span span)
 {
@@ -53,7 +53,8 @@ std::string Structs::fill_from_defaults(TypeRef type, std::vector<Expr*>& values
     return missing;
 }
 
-/// Several fields may come from `..base`, which is evaluated once: after what stands before it.
+/// Returns the `let`s that evaluate `..base` once, because several fields may read it. The values
+/// written before `..base` are evaluated first, to keep the order of evaluation.
 std::vector<Stmt*> Structs::evaluate_once(std::vector<Expr*>& values, Expr*& base)
 {
     if (!base || base->kind == ExprKind::local || is_error(base))
@@ -136,7 +137,7 @@ Expr* Structs::constructed(TypeRef type, std::vector<Expr*>& values, Expr* base,
 {
     std::vector<Stmt*> const before = evaluate_once(values, base);
     std::string const missing = fill_from_defaults(type, values, base, span);
-    // The struct is known all the same, so that the code after it can be checked.
+    // The node is built despite the error, so that the code after it can be checked.
     if (!missing.empty() && !unknown)
         report(Diagnostic{
             Code::S2001, span,

@@ -23,7 +23,7 @@ Expr* Structs::anonymous_literal(ast::Literal const& literal, TypeRef expected)
             "name the struct: `Name { … }`"));
 }
 
-/// `Box { … }` is a `Box[Json]` where one is wanted.
+/// Infers type arguments from the expected type, so that `Box { … }` can be a `Box[Json]`.
 static TypeRef as_expected(Inference& inference, TypeRef type, TypeRef expected)
 {
     TypeRef wanted = expected ? inference.resolve(expected) : nullptr;
@@ -35,7 +35,7 @@ static TypeRef as_expected(Inference& inference, TypeRef type, TypeRef expected)
     return type;
 }
 
-/// `Type.Case { … }`, `module.Type { … }`.
+/// Checks a literal with a qualified name: `Type.Case { … }` or `module.Type { … }`.
 Expr* Structs::literal_of_path(ast::Literal const& literal, std::vector<TypeRef> arguments,
                                TypeRef expected)
 {
@@ -92,8 +92,8 @@ Expr* Structs::struct_literal(ast::Literal const& literal, TypeRef expected)
             if (Case const* case_ = parts_.cases.find_case(wanted, name.text))
                 return parts_.cases.case_with_fields(wanted, *case_, literal.fields, literal.span,
                                                      false);
-        // `Vec { x: 1 }` is not about the library's lists, but `HttpResponse { … }` means that
-        // type.
+        // `Vec { x: 1 }` cannot mean the library's generic list, so it may declare a struct.
+        // `HttpResponse { … }` does mean the library's type.
         bool const of_program = symbol && !(symbol.structure && symbol.structure->builtin &&
                                             !symbol.structure->generics.empty());
         if (!of_program && literal.type_arguments.empty() &&
@@ -108,7 +108,8 @@ Expr* Structs::struct_literal(ast::Literal const& literal, TypeRef expected)
 
 namespace {
 
-/// `declare it: struct Point { x: i64 }`; nothing if a field has no name or no known type.
+/// Returns a help text such as "declare it: `struct Point { x: i64 }`", or an empty string if a
+/// field has no name or no known type.
 std::string declaration_of(ast::Literal const& literal, std::vector<TypeRef> const& types)
 {
     std::string fields;
@@ -128,7 +129,7 @@ std::string declaration_of(ast::Literal const& literal, std::vector<TypeRef> con
 
 } // namespace
 
-/// `Point { x: 10, y: 20 }`, after `declare_record` has made a `Point` of it.
+/// Checks a literal whose struct `declare_record` has just declared implicitly, and warns of it.
 Expr* Structs::record_literal(ast::Literal const& literal)
 {
     Expr* const made = struct_literal(literal, nullptr);
@@ -144,7 +145,7 @@ Expr* Structs::record_literal(ast::Literal const& literal)
     return made;
 }
 
-/// A literal of a type nobody knows; its values are checked all the same.
+/// Reports a literal of an unknown type, after checking its values.
 Expr* Structs::undeclared_literal(ast::Literal const& literal)
 {
     std::vector<TypeRef> fields;

@@ -1,4 +1,4 @@
-//! `Name { … }`, `.{ … }` and structs that nobody declared.
+//! Checks the struct literals `Name { … }` and `.{ … }`, including literals of undeclared structs.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -14,7 +14,8 @@ public:
 
     Expr* anonymous_literal(ast::Literal const& literal, TypeRef expected);
     Expr* struct_literal(ast::Literal const& literal, TypeRef expected);
-    /// Named form, shorthand by name, or positional: language reference §2.3 rule 3.
+    /// Checks the fields of a literal, which may be named, shorthand or positional (language
+    /// reference §2.3, rule 3).
     Expr* construct(TypeRef type, ast::List<ast::FieldInit> fields, Span span);
 
 private:

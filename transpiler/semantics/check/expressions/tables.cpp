@@ -1,4 +1,4 @@
-// `{ key: value }`: maps, and structs where one is wanted.
+// Checks `{ key: value }`, which is a map unless a struct is expected.
 #include "semantics/check/expressions/literals.hpp"
 
 #include "semantics/check/body/parts.hpp"
@@ -8,7 +8,8 @@
 
 namespace janus::semantics {
 
-/// `{ x: 1, y: 2 }` where a struct is wanted; nothing if a key is no bare word.
+/// Converts the entries of `{ x: 1, y: 2 }` to struct fields. Returns nothing if a key is not a
+/// plain name.
 static std::optional<std::vector<ast::FieldInit>> as_fields(ast::Table const& literal)
 {
     std::vector<ast::FieldInit> fields;
@@ -39,7 +40,7 @@ Expr* Literals::table(ast::Table const& literal, TypeRef expected)
             continue;
         }
         Expr* made_key = nullptr;
-        // A bare word as key is its own text.
+        // A plain name as a key means the string with that name.
         if (auto const* word = ast::get_if<ast::NameExpr>(entry.key);
             word && (!key || resolve(key) == environment_.string())) {
             auto* text = node<Text>(ExprKind::string, word->span, environment_.string());
@@ -62,7 +63,7 @@ Expr* Literals::table(ast::Table const& literal, TypeRef expected)
     return spreads.empty() ? made : spread_table(made, spreads);
 }
 
-/// `..base` in a table: a map, whose types are those of the table.
+/// Checks a `..base` entry, which must be a map with the key and value types of the table.
 Expr* Literals::table_part(ast::Expr const* written, Struct* kind, TypeRef& key, TypeRef& value)
 {
     bool const known = key && value;
@@ -79,7 +80,7 @@ Expr* Literals::table_part(ast::Expr const* written, Struct* kind, TypeRef& key,
     return part;
 }
 
-/// `{..a, k: v, ..b}` is `{}` with all of them put in, one after the other.
+/// Turns `{..a, k: v, ..b}` into a block that extends one map with each part in order.
 Expr* Literals::spread_table(MapLiteral* table, std::vector<Spread> const& spreads)
 {
     Span const span = table->span;

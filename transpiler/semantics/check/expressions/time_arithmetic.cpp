@@ -1,4 +1,4 @@
-// The operators of `Timestamp` and `Duration`.
+// Checks the operators of `Timestamp` and `Duration`.
 #include "semantics/check/expressions/operators.hpp"
 
 #include "semantics/check/body/parts.hpp"

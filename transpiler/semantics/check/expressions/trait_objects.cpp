@@ -1,4 +1,4 @@
-// `&dyn Trait`: some object that implements the trait.
+// Converts values to trait objects (`&dyn Trait`).
 #include "semantics/check/expressions/coercions.hpp"
 
 #include "semantics/check/body/parts.hpp"
@@ -18,7 +18,7 @@ Expr* Coercions::dynamic(Expr* value, TypeRef type)
         from = parts_.final_types.finish_type(from);
         inference_.unify(value->type, from);
     }
-    // The only `impl Source[i64]` of a type says what `T` is where `&dyn Source[T]` is wanted.
+    // If the type's only impl is `Source[i64]`, that determines the `T` of `&dyn Source[T]`.
     if (std::vector<TypeRef> const all =
             implementations(environment_, inference_.shown(from), *type->trait);
         all.size() == 1)

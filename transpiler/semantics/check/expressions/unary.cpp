@@ -12,7 +12,7 @@ static void negate_literal(Integer& literal)
 {
     literal.low = ~literal.low + 1;
     literal.high = ~literal.high + (literal.low == 0 ? 1 : 0);
-    // 2^127 has the bits of the least `i128`.
+    // 2^127 has the same bits as the smallest `i128`, so only `huge` distinguishes them.
     if (literal.low == 0 && literal.high == std::uint64_t{1} << 63)
         literal.huge = !literal.huge;
 }
@@ -36,7 +36,8 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
             Diagnostic{Code::S2001, expression.span, "a `&mut` reference is not allowed here"}
                 .suggest("pass it to a `&mut` parameter, or bind it: `let r = &mut x`"));
     }
-    // As in `binary`: `return ~n` wants a number, even where `u8 ! E` is expected of the whole.
+    // Only a number or flags type is passed on as a hint, because the `n` in `return ~n` is a
+    // number even if the function returns `u8 ! E`.
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     bool const hints = wanted && (is_numeric(wanted) || is_flags(wanted));
     Expr* operand = check(expression.operand, hints ? wanted : nullptr);
@@ -85,7 +86,7 @@ Expr* Operators::boolean(ast::Expr const* expression)
         made->kind == ExprKind::call && as<Call>(*made).function->kind == FunctionKind::builtin;
     if (!counts || resolve(made->type)->kind != TypeKind::i32)
         return coerce(made, scalar(TypeKind::boolean));
-    // The C-style functions answer with 1 and 0.
+    // The library's C-style functions return 1 or 0, which is accepted with a warning.
     report(Diagnostic{Code::W0100, expression->span, "an integer is used as a condition"}.suggest(
         "compare it: `… == 1`"));
     auto* zero = node<Integer>(ExprKind::integer, expression->span, made->type);

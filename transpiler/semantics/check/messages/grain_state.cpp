@@ -1,4 +1,4 @@
-// Reminders of a grain, and its stored state in a migration.
+// Checks the reminders of a grain, and the access to its old state in a schema migration.
 #include "semantics/check/messages/own_actor.hpp"
 
 #include "semantics/advice/option_words.hpp"
@@ -20,7 +20,8 @@ Expr* OwnActor::reminder_time(ast::Argument const& argument)
     return parts_.expressions.check_time(argument.value);
 }
 
-/// `self.remind("name", after: ms)`, perhaps `every: ms`; `self.forget("name")`.
+/// Checks `self.remind("name", after: ms)`, which may also have `every: ms`, or
+/// `self.forget("name")`.
 Expr* OwnActor::reminder(ast::Name name, CallArguments const& arguments)
 {
     if (!body_.actor->grain)

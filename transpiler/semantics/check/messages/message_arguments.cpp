@@ -87,7 +87,8 @@ Expr* Messages::message_of_protocols(TypeRef protocol, ast::Expr const* message,
     return is_error(value) ? value : parts_.coercions.mismatch(value, protocol);
 }
 
-/// A message for an actor of this protocol: a case in any spelling, or a whole message value.
+/// Checks a message for an actor of this protocol. It is either a case, in any of its spellings, or
+/// an expression of the message type.
 Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, bool reply_is_optional)
 {
     protocol = resolve(protocol);
@@ -117,7 +118,7 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
     auto const* member = ast::get_if<ast::Member>(message);
     auto const* call = ast::get_if<ast::Call>(message);
     auto const* callee = call ? ast::get_if<ast::Member>(call->callee) : nullptr;
-    // `Box` in front of a case of a `Box[i64]`.
+    // The qualifier may omit the type arguments, as in `Box.Put` for a `Box[i64]`.
     auto const names_protocol = [&](ast::Expr const* written) {
         TypeRef const type = parts_.lookup.path_type(written);
         return type && type->kind == TypeKind::variants && type->variants == protocol->variants &&
@@ -139,7 +140,7 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
                                                         reply_is_optional)
                      : parts_.cases.unknown_case(protocol, literal.path[0]);
     }
-    // A bare name may be a case, unless something in scope is called so.
+    // A plain name may be a case, unless a variable or declaration shadows it.
     if (auto const* name = ast::get_if<ast::NameExpr>(message);
         name && !find_local(name->name.text))
         if (Case const* case_ = parts_.cases.find_case(protocol, name->name.text);

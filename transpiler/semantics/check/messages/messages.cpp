@@ -135,7 +135,7 @@ Expr* Messages::reply_method(Expr* receiver, ast::Name name, CallArguments const
             return fail(
                 Diagnostic{Code::S2001, value->span,
                            fmt::format("`fail` needs an error, found {}", show(value->type))});
-        // `Reply[T ! E]`: the answer itself may be an error.
+        // With `Reply[T ! E]`, an error passed to `send` is the reply's value and not a failed ask.
         bool const whole = name.text != "fail" && resolve(inner)->kind == TypeKind::result;
         Expr* coerced = parts_.coercions.try_coerce(value, whole ? inner : reply_type);
         if (coerced && whole)

@@ -1,4 +1,4 @@
-//! Operations on references to actors and on replies: `send`, `ask`, `monitor`.
+//! Checks the operations on actor references and replies, such as `send`, `ask` and `whereis`.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -11,19 +11,21 @@ public:
 
     Expr* send(Expr* target, ast::Expr const* message, Span span, Intrinsic how);
     Expr* send_after(Expr* delay, Expr* target, ast::Expr const* message, Span span);
-    /// Methods of a reference that need to see the protocol; null for the plain ones of the
-    /// prelude.
+    /// Checks the methods of an actor reference that depend on its protocol. Returns null for the
+    /// ordinary methods, which the prelude declares.
     Expr* actor_method(Expr* receiver, ast::Name name, CallArguments const& arguments);
-    /// Takes what a handler answers with: a value, an error, or `void.ok()`.
+    /// Checks `reply.send(…)`, `reply.ok(…)` or `reply.fail(…)`. Returns null for other methods.
     Expr* reply_method(Expr* receiver, ast::Name name, CallArguments const& arguments);
-    /// `whereis("name")`: the place says which protocol is meant, or `whereis[M]("name")` does.
+    /// Checks `whereis("name")`, whose protocol is inferred, or `whereis[M]("name")`.
     Expr* whereis(ast::Call const& expression, TypeRef protocol, TypeRef expected);
-    /// With several protocols the case's name must occur in one of them only, or be qualified.
+    /// Checks a message for an actor with several protocols. The name of the case must be unique
+    /// among them, or be qualified.
     Expr* message_of_protocols(TypeRef protocol, ast::Expr const* message, bool reply_is_optional);
 
 private:
     Expr* ask(Expr* target, CallArguments const& arguments);
-    /// The one of several protocols that has the written case; null if none, or reported.
+    /// Returns the protocol in `several` that declares the message's case, or null. Sets `reported`
+    /// if the failure needs no further diagnostic.
     TypeRef protocol_of(TypeRef several, ast::Expr const* message, bool& reported);
     Expr* message_argument(TypeRef protocol, ast::Expr const* message, bool reply_is_optional);
 };

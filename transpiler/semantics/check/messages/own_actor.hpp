@@ -1,5 +1,5 @@
-//! Calls of an actor on itself: its functions (as of a supervisor), `stop()`, reminders, the `old`
-//! state of a migration.
+//! Checks what an actor does with itself: calls of its own functions (and a supervisor's),
+//! `stop()`, reminders, and the `old` state in a schema migration.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -13,23 +13,25 @@ class OwnActor : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// `self` of an actor, not of a method.
+    /// Returns whether the expression is the `self` of an actor rather than of a method.
     bool is_self(ast::Expr const* expression);
     Expr* self_reference(Span span);
-    /// The functions of the actor or supervisor around that are called so.
+    /// Returns the functions with this name in the enclosing actor or supervisor.
     std::vector<Function*> own_functions(std::string_view name) const;
-    /// A call of a function of the actor or supervisor; null if it has none called so.
+    /// Checks a call of a function of the enclosing actor or supervisor. Returns null if there is
+    /// no such function.
     Expr* own_function(ast::Name name, CallArguments const& arguments, TypeRef expected);
-    /// `self.f(…)`: a function of the actor, or what the language lets an actor do with itself.
-    /// Null if it is neither: then it is a method of the reference.
+    /// Checks `self.f(…)` if `f` is a function of the actor, `stop`, `remind` or `forget`. Returns
+    /// null otherwise, and the caller then treats `f` as a method of the actor reference.
     Expr* self_method(ast::Name name, CallArguments const& arguments, TypeRef expected);
-    /// `stop()`, `self.stop()`, with a reason or without.
+    /// Checks `stop()` or `self.stop()`, with an optional exit reason.
     Expr* stop_self(CallArguments const& arguments);
-    /// `old` in a migration, unless a local is called so.
+    /// Returns whether the expression is the `old` of a schema migration and no local shadows it.
     bool is_old_state(ast::Expr const* expression);
-    /// `old.total`: the place says which type the older program stored.
+    /// Checks `old.total`. The stored type is inferred from the context, because the current
+    /// program may no longer declare the field.
     Expr* old_field(ast::Name name, TypeRef expected);
-    /// `old.has("total")`.
+    /// Checks `old.has("total")`.
     Expr* old_state_method(ast::Name name, CallArguments const& arguments);
 
 private:

@@ -24,7 +24,7 @@ Stmt* Receives::receive(ast::Receive const& syntax, Want want)
     body_.scopes.push();
     auto* let = statement_node<Let>(StmtKind::let, syntax.span);
     let->local = environment_.make_local(syntax.name.text, syntax.span, received);
-    let->local->mutable_ = true; // an unhandled message is opened
+    let->local->mutable_ = true; // `unhandled` takes the replies out of the message to fail them
     body_.locals.push_back(let->local);
     let->value = intrinsic(Intrinsic::receive_message,
                            timeout ? std::vector<Expr*>{timeout} : std::vector<Expr*>{}, received,
@@ -46,7 +46,7 @@ bool leaves(MatchArm const& arm)
 
 } // namespace
 
-/// `after N`: what happens if nothing came.
+/// Checks a `receive` with an `after` clause, whose body runs if no message arrives in time.
 Expr* Receives::receive_with_timeout(ast::Receive const& syntax, Local* option, TypeRef message,
                                      Want want)
 {
@@ -78,7 +78,7 @@ Expr* Receives::receive_with_timeout(ast::Receive const& syntax, Local* option, 
 
 namespace {
 
-/// No message of the protocol is left for the arms to miss.
+/// Returns whether the arms match every message of the protocol.
 bool covers_protocol(std::vector<MatchArm> const& arms, TypeRef protocol)
 {
     std::vector<ArmPattern> rows;
@@ -127,7 +127,8 @@ Expr* Receives::received_message(ast::Receive const& syntax, Local* message, Typ
 
 namespace {
 
-/// Whether what the pattern matches may hold a reply of its own; `message` is the whole mailbox's.
+/// Returns whether a message that the pattern matches may have a `Reply` field. `message` is the
+/// mailbox's message type.
 bool carries_reply(Pattern const& pattern, TypeRef message)
 {
     if (pattern.kind == PatternKind::case_)
@@ -141,7 +142,7 @@ bool carries_reply(Pattern const& pattern, TypeRef message)
         return std::any_of(message->arguments.begin(), message->arguments.end(),
                            [&](TypeRef protocol) { return carries_reply(pattern, protocol); });
     if (!message->variants)
-        return false; // a protocol that could not be read
+        return false; // the protocol has an error, which has been reported
     return std::any_of(message->variants->cases.begin(), message->variants->cases.end(),
                        [](Case const& one) { return one.reply_field >= 0; });
 }
@@ -168,7 +169,7 @@ MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, TypeRef type, Wan
     collect_cases(*made.pattern, environment_.received_inside[body_.actor]);
     Local* const outer = body_.acknowledgement;
     Local* own = nullptr;
-    bool const numeric = is_integer(type); // has no body_.acknowledgement
+    bool const numeric = is_integer(type); // an integer message has no implicit `reply`
     if (!numeric && !carries_reply(*made.pattern, type)) {
         own = environment_.make_local(
             "reply", syntax.span,

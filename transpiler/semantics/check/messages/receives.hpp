@@ -1,4 +1,5 @@
-//! `receive` inside a function, hook or arm of an actor: takes one message of its mailbox.
+//! Checks a `receive` inside a function, hook or arm of an actor. It takes one message from the
+//! actor's mailbox.
 #pragma once
 
 #include "semantics/check/body/part.hpp"

@@ -39,7 +39,7 @@ Expr* Spawning::spawn(ast::Spawn const& expression)
             parts_.calls.check_each(arguments);
             return error_node(expression.span);
         }
-        // A call of what is unknown, too, unless it could be a task's.
+        // An unknown callee is reported as an undefined actor, unless the call could start a task.
         bool const task = expression.target != target && !body_.nurseries.empty();
         if (name && !task && !find_local(name->name.text) &&
             !is_callable_name(*body_.context.scope, name->name.text)) {
@@ -56,7 +56,7 @@ Expr* Spawning::spawn(ast::Spawn const& expression)
     return parts_.tasks.spawn_task(expression);
 }
 
-/// Null if the parameter of an actor or supervisor has no default value.
+/// Returns the default value of an actor's or supervisor's parameter, or null if it has none.
 Expr* Spawning::default_of_actor_parameter(Local const& parameter, TypeRef type)
 {
     auto const found = environment_.parameter_defaults.find(&parameter);
@@ -129,7 +129,8 @@ ActorClass Spawning::named_actor(ast::Expr const* expression)
     return named;
 }
 
-/// The type arguments of an actor: as written, or found from the arguments.
+/// Chooses the actor's type arguments, which are either written or fresh variables. Returns false
+/// after reporting a wrong number of them.
 bool Spawning::instantiate_actor(ActorClass const& which, Span span, Substitution& substitution,
                                  std::vector<TypeRef>& chosen)
 {

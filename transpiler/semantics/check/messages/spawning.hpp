@@ -1,4 +1,4 @@
-//! Actors, grains and supervisors that are started, and the arguments they take.
+//! Checks the expressions that start actors, grains and supervisors, and their arguments.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -18,7 +18,8 @@ public:
                                              ast::List<ast::Argument> arguments,
                                              std::string_view what, Span span,
                                              Substitution const& substitution = {});
-    /// `Stack`, `chat.Room` or `Stack[i64]`.
+    /// Resolves a name such as `Stack`, `chat.Room` or `Stack[i64]`. The caller must check the kind
+    /// of the symbol.
     ActorClass named_actor(ast::Expr const* expression);
     Expr* spawn_actor(ActorClass const& which, ast::List<ast::Argument> arguments, Span span);
     Expr* grain_reference(ActorClass const& which, ast::List<ast::Argument> arguments, Span span,

@@ -45,7 +45,8 @@ Expr* SupervisorCalls::supervisor_child(Expr* receiver, CallArguments const& arg
     if (is_error(id))
         return id;
     if (id->kind != ExprKind::string) {
-        // Only the place knows what is spoken with a child whose id is computed.
+        // If the id is computed at run time, the child's protocol must be inferred from the
+        // context.
         TypeRef const found = environment_.option(environment_.actor_ref(any(arguments.span)));
         if (expected && resolve(expected)->kind == TypeKind::option)
             inference_.unify(found, expected);

@@ -1,4 +1,4 @@
-//! Methods of a running supervisor: its children, its pools, its end.
+//! Checks the methods of a supervisor reference, such as `child`, `start_child` and `stop`.
 #pragma once
 
 #include "semantics/check/body/part.hpp"

@@ -69,7 +69,7 @@ Expr* Members::index_of(Expr* base, ast::Index const& expression, TypeRef expect
     return made;
 }
 
-/// `xs[0:6:2]`: every second element of the part.
+/// Applies the step of a slice such as `xs[0:6:2]`, which selects every second element.
 Expr* Members::slice_with_step(Expr* part, ast::Expr const* step)
 {
     Expr* count = check_as(step, scalar(TypeKind::i64));
@@ -84,7 +84,8 @@ Expr* Members::slice_with_step(Expr* part, ast::Expr const* step)
                         part->type, part->span);
 }
 
-/// A part of a text is a text, of a list a list, and where a slice is wanted a view.
+/// Checks a slice expression. It yields a copy (a string, bytes or a list), unless the base or the
+/// expected type is a slice, in which case it yields a view.
 Expr* Members::slice(Slice parts, TypeRef expected)
 {
     TypeRef const type = resolve(parts.base->type);

@@ -118,7 +118,7 @@ TypeRef Lookup::path_type(ast::Expr const* expression)
                         name->name.text == "Queue" || name->name.text == "Stack" ||
                         name->name.text == "BTreeMap" || name->name.text == "BinaryHeap"))
             wanted = name->name.text.ends_with("Map") ? 2 : 1;
-        // `Set.new()`: the place where it stands says which.
+        // In `Set.new()`, the type arguments are inferred from the context.
         std::vector<TypeRef> arguments;
         for (std::size_t at = 0; at < wanted; ++at)
             arguments.push_back(any(expression->span));

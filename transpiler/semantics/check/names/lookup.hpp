@@ -1,4 +1,4 @@
-//! Name lookup: the meaning of a name, or of a path of names.
+//! Name lookup: resolves a name or a qualified path.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -15,18 +15,19 @@ public:
     Expr* name(ast::NameExpr const& expression, TypeRef expected);
     Expr* named_local(Local* local, Span span);
     Expr* symbol_value(Symbol const& symbol, ast::Name name, TypeRef expected);
-    /// The symbol that a path names, unless a local hides its first name. `following`: the name
-    /// behind it and a dot.
+    /// Returns the symbol that a path names, or an empty symbol if a local shadows its first name.
+    /// `following` is the name after the next dot, if any.
     Symbol path_symbol(ast::Expr const* expression, std::string_view following = {});
-    /// `Set` in `Set.new()`, `pairs.Pair` in `pairs.Pair { … }`: the place where it stands says of
-    /// what.
+    /// Returns the symbol's type with fresh variables as its type arguments, as for the `Set` in
+    /// `Set.new()`. They are inferred from the context.
     TypeRef with_open_arguments(Symbol const& symbol, Span span);
-    /// The type a path names (`Color`, `Map[String, i64]`, `shapes.Circle`), or null.
+    /// Returns the type that a path such as `Color`, `Map[String, i64]` or `shapes.Circle` names,
+    /// or null.
     TypeRef path_type(ast::Expr const* expression);
     Expr* undefined(ast::Name name, Role role);
-    /// `module.name(…)`
+    /// Reports a call `module.name(…)` of a function that the module does not have.
     Expr* no_function_of_module(ModuleScope const& module, ast::Name name);
-    /// `module.name`
+    /// Reports a use `module.name` of a name that the module does not have.
     Expr* no_value_of_module(ModuleScope const& module, ast::Name name);
 
 private:

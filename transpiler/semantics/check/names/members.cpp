@@ -137,7 +137,7 @@ Expr* Members::element_of(Expr* base, ast::TupleIndex const& expression)
     return made;
 }
 
-/// Some actor has a variable of this name.
+/// Returns whether any actor has a state field with this name.
 static bool is_state(Program const& program, std::string_view name)
 {
     return std::any_of(program.actors.begin(), program.actors.end(), [name](Actor const& actor) {

@@ -1,4 +1,4 @@
-//! Parts of values: `point.x`, `pair.0`, `list[i]`, `text[a..<b]`.
+//! Checks member access, indexing and slicing: `point.x`, `pair.0`, `list[i]` and `text[a..<b]`.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -11,17 +11,19 @@ public:
 
     Expr* member(ast::Member const& expression, TypeRef expected);
     Expr* member_of_value(Expr* base, ast::Name name, Span span);
-    /// The type of a field of a generic struct or variants, with the arguments `owner` gives.
+    /// Returns the type of a field, with the type arguments of `owner` substituted.
     TypeRef field_type(TypeRef owner, Field const& field);
     Expr* tuple_index(ast::TupleIndex const& expression);
     Expr* no_member(Expr* base, ast::Name name);
     Expr* index(ast::Index const& expression, TypeRef expected);
-    /// The type says it; the array is only evaluated if that does something.
+    /// Returns an array's length as a constant. The array expression is evaluated only if it may
+    /// have side effects.
     Expr* array_length(Expr* array, Span span);
-    /// The receiver of a method of an array: the array itself, if the method changes it, else a
-    /// list.
+    /// Converts an array that receives a library method to a slice if the method changes it, and to
+    /// a list otherwise. Returns other receivers unchanged.
     Expr* elements_of(Expr* array, Function const& method, Span span);
-    /// `let part = xs[a..b]` of a `var` is a view, as it is where `[]T` is written.
+    /// Makes the value of `let part = xs[a..b]` a view if `xs` is a local `var`, as if its type had
+    /// been written as `[]T`.
     void as_view(Expr* value);
     /// Makes `list[a..<b]` a view if the method changes it, so that `sort()` changes the list.
     /// Returns whether it has done so.

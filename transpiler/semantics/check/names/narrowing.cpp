@@ -9,14 +9,14 @@ namespace janus::semantics {
 
 namespace {
 
-/// A broken value was most likely meant to be it: `x != nil`.
+/// A syntax error counts as null, because it was most likely a misspelling such as `x != nil`.
 bool is_null(ast::Expr const& expression)
 {
     return expression.kind == ast::ExprKind::null_literal ||
            expression.kind == ast::ExprKind::error;
 }
 
-/// The name in `x == null`, `null != x`.
+/// Returns the name that `x == null` or `null != x` tests, or null.
 ast::NameExpr const* tested_name(ast::Binary const& test)
 {
     ast::Expr const* left = ast::without_parentheses(test.left);
@@ -55,7 +55,8 @@ Expr* Narrowing::as_declared(Expr* value) const
     if (value->kind != ExprKind::call)
         return value;
     auto const& call = as<Call>(*value);
-    // Made by named_local(); a written `o.unwrap()` is longer than `o`.
+    // The `unwrap` that named_local() inserts has the same span as its operand, unlike a written
+    // one.
     bool const tested = call.function->kind == FunctionKind::builtin &&
                         call.function->name == "unwrap" && call.arguments.size() == 1 &&
                         call.arguments[0]->kind == ExprKind::local &&

@@ -1,5 +1,5 @@
-//! `if o != null do …`: an option that was tested is a value where the test holds; see
-//! null_tests.hpp.
+//! Narrows an option to its content where a null test holds, as in `if o != null do … end`. See
+//! also null_tests.hpp.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -10,13 +10,13 @@ class Narrowing : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// Learns about locals from a condition that holds (or does not).
+    /// Records which locals are not null, given that the condition evaluated to `holds`.
     void apply_null_tests(ast::Expr const* condition, bool holds);
-    /// The option itself, where somebody asks for it although it was tested.
+    /// Undoes the narrowing of a local, for operations that need the option itself, such as `??`.
     Expr* as_declared(Expr* value) const;
-    /// After the place got another value.
+    /// Invalidates the null tests of a place that has been changed.
     void forget_null_test(Expr const& place);
-    /// Says why a test before does not count.
+    /// Adds to the diagnostic why an earlier null test does not narrow the value, if there was one.
     void explain_null(Diagnostic& problem, Expr const* value) const;
 
 private:

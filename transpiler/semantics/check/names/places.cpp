@@ -67,7 +67,7 @@ void Places::require_place(Expr* receiver, ast::Name method, Span span)
     }
 }
 
-/// The method being checked, if the local is its `self`.
+/// Returns the enclosing method if the local is its `self`, and null otherwise.
 Function* Places::method_owning_self(Local const& local) const
 {
     for (Frame const* frame : body_.frames)
@@ -118,7 +118,8 @@ bool Places::check_assignable(Expr* target, Span span)
     Expr const* const base = &variable_of(*target);
     if (base->kind == ExprKind::global) {
         Global const& global = *as<GlobalRef>(*base).global;
-        // The `let` of a script is like that of a function; any other is shared by all threads.
+        // A script's `let` follows the rules for a local, so its parts may change. Any other
+        // module-level `let` is fully immutable, because all threads share it.
         bool const of_script =
             std::ranges::any_of(environment_.script_values, [&](auto const& one) {
                 return std::ranges::count(one.second.globals, &global) != 0;

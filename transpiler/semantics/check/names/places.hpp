@@ -1,4 +1,5 @@
-//! Places: they can be assigned to, changed by a method, or borrowed with `&mut`.
+//! Checks places, the expressions that can be assigned to, changed by a method, or borrowed with
+//! `&mut`.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -11,20 +12,21 @@ class Places : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// The local a place is part of: `a` of `a.b.c`; null if the expression is no place.
+    /// Returns the local that contains the place, such as the `a` of `a.b.c`, or null. Sets
+    /// `through_list` if the path has an index.
     Local* root_local(Expr* place, bool& through_list) const;
-    /// A method that changes its receiver needs a `var` to change.
+    /// Reports an error unless a method that changes its receiver may change this one.
     void require_place(Expr* receiver, ast::Name method, Span span);
     void record_receiver_use(Function const& method, Expr* receiver);
-    /// Reports if the place cannot be written; false then.
+    /// Returns whether the place can be assigned to, and reports an error if it cannot.
     bool check_assignable(Expr* target, Span span);
-    /// `&mut T` is T, and `reference` is set.
+    /// Reads a type. For `&mut T` it returns `T` and sets `reference`.
     TypeRef read_reference(ast::Type const* syntax, bool& reference);
-    /// The argument of a `&mut` parameter: `&mut place`, or a name that is such a reference itself.
+    /// Checks the argument of a `&mut` parameter, which is `&mut place` or the name of a reference.
     Expr* reference_argument(ast::Expr const* written, TypeRef type, std::string_view parameter);
-    /// The argument of a function value.
+    /// Checks an argument in a call of a function value, whose parameter may be a `&mut` reference.
     Expr* value_argument(ast::Expr const* written, TypeRef type);
-    /// `let r = &mut place`: null if it is no such `let`.
+    /// Checks `let r = &mut place`. Returns null for any other `let`.
     Stmt* let_reference(ast::Let const& syntax);
 
 private:

@@ -1,5 +1,5 @@
-// `&mut T`: a parameter or local that is another name for a place of somebody else. `&T` promises
-// only to read, which is what every parameter does.
+// Checks `&mut T`, a parameter or local that is an alias of another place. `&T` needs no checks,
+// because it only reads, as every parameter does.
 #include "semantics/check/names/places.hpp"
 
 #include "semantics/check/body/parts.hpp"
@@ -20,7 +20,7 @@ TypeRef Places::read_reference(ast::Type const* syntax, bool& reference)
 
 namespace {
 
-/// The operand of `&mut e`, else null.
+/// Returns the operand of `&mut e`, or null for other expressions.
 ast::Expr const* borrowed(ast::Expr const* expression)
 {
     auto const* unary = ast::get_if<ast::Unary>(ast::without_parentheses(expression));
@@ -29,7 +29,7 @@ ast::Expr const* borrowed(ast::Expr const* expression)
 
 } // namespace
 
-/// A place of exactly this type that may be written; anything else is reported.
+/// Checks a borrowed place, which must be writable and have exactly this type.
 Expr* Places::referenced_place(ast::Expr const* written, TypeRef type)
 {
     auto const* name = ast::get_if<ast::NameExpr>(ast::without_parentheses(written));

@@ -1,4 +1,4 @@
-// Names that nobody declared, and the advice about them.
+// Reports undefined names, with suggestions.
 #include "semantics/check/names/lookup.hpp"
 
 #include "semantics/advice/candidates.hpp"
@@ -11,7 +11,7 @@
 
 namespace janus::semantics {
 
-/// `balance` in a method of a type that has such a field, or such a method.
+/// Returns whether the type `self` has a field or a method with this name.
 static bool is_member(Environment& environment, TypeRef self, std::string_view name)
 {
     auto const has = [&](auto const& fields) {
@@ -22,7 +22,8 @@ static bool is_member(Environment& environment, TypeRef self, std::string_view n
                     !methods_of(environment, self, name).empty());
 }
 
-/// A script binds the name twice, and its functions cannot tell which is meant.
+/// Returns whether the script binds the name twice, which hides it from the script's functions. If
+/// so, it adds an explanation to the diagnostic.
 static bool is_rebound(ModuleScope const& scope, std::string_view name, Diagnostic& problem)
 {
     auto const rebound = scope.rebound.find(name);
@@ -41,7 +42,8 @@ static void add_actor_names(Actor const& actor, bool call, Names& names)
         names.insert(names.end(), {"save", "reload", "erase", "stored_at"});
 }
 
-/// The names of the body and of the actor around it; of functions only, for a call.
+/// Returns the names in scope in the body and the enclosing actor. If `call` is set, it returns
+/// only the names that can be called.
 std::vector<std::string_view> Lookup::names_here(bool call)
 {
     Names own;
@@ -70,7 +72,7 @@ Expr* Lookup::undefined(ast::Name name, Role role)
                                  "write an explicit closure: `|value| value + 1`");
         return error_node(name.span);
     }
-    // Types that are written like functions: `i64("3")`, `string(3)`.
+    // The user may have written a conversion as a call, such as `i64("3")` or `string(3)`.
     if (call && name.text.front() >= 'a')
         if (TypeRef const type = types().find_named(name.text, {}, name.span))
             return fail(

@@ -32,7 +32,8 @@ bool is_option_pattern(ast::Pattern const* pattern)
            (path->path[0].text == "Some" || path->path[0].text == "None");
 }
 
-/// Whether the path in a pattern names the type that is matched; if not, says it.
+/// Returns whether the path names the type that is being matched, and reports an error if it does
+/// not.
 bool CasePatterns::check_names_type(ast::Path path, TypeRef type, std::string_view what)
 {
     TypeRef const scrutinee = resolve(type);
@@ -45,9 +46,9 @@ bool CasePatterns::check_names_type(ast::Path path, TypeRef type, std::string_vi
         owner.structure == scrutinee->structure)
         return true;
     if (owner && !one_type)
-        return owner.is_type(); // an alias, whatever it stands for
+        return owner.is_type(); // an alias is accepted without being resolved
     if (!owner && path.size() == 1 && types().find_named(name.text, {}, name.span))
-        return true; // built in
+        return true; // a built-in type
     if (!owner) {
         types().unknown(name.text, name.span);
         return false;
@@ -58,14 +59,15 @@ bool CasePatterns::check_names_type(ast::Path path, TypeRef type, std::string_vi
     return false;
 }
 
-/// Not a new name.
+/// Returns whether the pattern is spelled like a case rather than like a new variable.
 static bool names_case(ast::PathPattern const& syntax)
 {
     return syntax.positional || syntax.named || syntax.leading_dot || syntax.path.size() > 1 ||
            begins_like_type(syntax.path.back().text);
 }
 
-/// `Some(v)`, `None`, `Ok(v)` or `Err(e)`, which may also be written as they are made: `.ok(v)`.
+/// Returns "Some", "None", "Ok" or "Err" if the pattern names one of them, also in the form
+/// `.ok(v)`. Returns an empty string otherwise.
 static std::string_view wrapper_named(ast::PathPattern const& syntax)
 {
     struct Spelling {
@@ -82,7 +84,8 @@ static std::string_view wrapper_named(ast::PathPattern const& syntax)
     return {};
 }
 
-/// Whether the type has a case of this name, also inside an option, a result or several protocols.
+/// Returns whether the type has a case with this name, looking through options, results and unions
+/// of protocols.
 static bool has_case(Inference const& inference, TypeRef type, std::string_view name)
 {
     type = inference.resolve(type);
@@ -123,7 +126,7 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
     if (scrutinee->kind == TypeKind::open_error && names_case(syntax))
         return error_pattern(syntax, type, mutable_bindings);
     bool const misspelt = bare && !is_case && is_misspelt_case(last.text, scrutinee);
-    // A case of what an option holds: `Red` against ?Color.
+    // A case may match the content of an option, as `Red` matches a `?Color`.
     if (scrutinee->kind == TypeKind::option && !misspelt && (payload || !bare || is_case)) {
         auto* made = pattern_node<ManyPattern>(PatternKind::some, syntax.span, type);
         made->elements = list(
@@ -151,7 +154,7 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
     }
     parts_.patterns.report_mismatch(syntax.span,
                                     fmt::format("a case pattern cannot match {}", show(type)));
-    return path_pattern(syntax, environment_.error_type(), mutable_bindings); // for the names in it
+    return path_pattern(syntax, environment_.error_type(), mutable_bindings); // binds its names
 }
 
 void CasePatterns::report_no_case(ast::PathPattern const& syntax, TypeRef type)
@@ -173,7 +176,7 @@ void CasePatterns::report_no_case(ast::PathPattern const& syntax, TypeRef type)
         report(std::move(problem));
 }
 
-/// `IoError.NotFound`, where any error may come.
+/// Checks a pattern such as `IoError.NotFound` against a value that may be any error.
 Pattern* CasePatterns::error_pattern(ast::PathPattern const& syntax, TypeRef type,
                                      bool mutable_bindings)
 {
@@ -194,7 +197,8 @@ Pattern* CasePatterns::error_pattern(ast::PathPattern const& syntax, TypeRef typ
     return path_pattern(syntax, environment_.error_type(), mutable_bindings);
 }
 
-/// `error` alone is every way a nursery does not succeed, unless `cancelled` has an arm of its own.
+/// Checks a case pattern. For the result of a nursery, a bare `error` also matches `cancelled`,
+/// unless `cancelled` has its own arm.
 Pattern* CasePatterns::case_or_failure(ast::PathPattern const& syntax, TypeRef type,
                                        Case const& case_, bool mutable_bindings)
 {
@@ -210,7 +214,7 @@ Pattern* CasePatterns::case_or_failure(ast::PathPattern const& syntax, TypeRef t
     return either;
 }
 
-/// A message of an actor that serves several protocols.
+/// Checks a message pattern of an actor with several protocols. Returns null if none has the case.
 Pattern* CasePatterns::protocol_pattern(ast::PathPattern const& syntax, TypeRef type,
                                         bool mutable_bindings)
 {
@@ -230,7 +234,7 @@ Pattern* CasePatterns::protocol_pattern(ast::PathPattern const& syntax, TypeRef 
                                           show(found), show(part))}
                        .suggest(fmt::format("qualify it with its protocol: `{}.{}`",
                                             to_string(found), last.text)));
-            path_pattern(syntax, found, mutable_bindings); // for the names in it
+            path_pattern(syntax, found, mutable_bindings); // binds its names
             return parts_.patterns.wildcard(syntax.span, environment_.error_type());
         }
         found = part;

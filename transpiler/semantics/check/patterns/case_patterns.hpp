@@ -1,4 +1,5 @@
-//! Patterns that name a case or a struct: `Red`, `.Add { name }`, `Some(x)`, `Point { x, y }`.
+//! Checks the patterns that name a case or a struct, such as `Red`, `.Add { name }`, `Some(x)` and
+//! `Point { x, y }`.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -33,9 +34,9 @@ private:
                           bool mutable_bindings);
 };
 
-/// `Ok(v)`, `Err(e)`.
+/// Returns whether the pattern is `Ok(v)` or `Err(e)`.
 bool is_result_pattern(ast::Pattern const* pattern);
-/// `Some(v)`, `None`, `null`.
+/// Returns whether the pattern, or one of its alternatives, is `Some(v)`, `None` or `null`.
 bool is_option_pattern(ast::Pattern const* pattern);
 
 } // namespace janus::semantics

@@ -9,7 +9,7 @@
 
 namespace janus::semantics {
 
-/// The names in a pattern that cannot match, so that nobody reports them as unknown.
+/// Binds the names in an invalid pattern, so that their uses are not reported as undefined.
 void CasePatterns::bind_names(ast::List<ast::FieldPattern> fields, bool mutable_bindings)
 {
     TypeRef const unknown = environment_.error_type();
@@ -22,13 +22,13 @@ void CasePatterns::bind_names(ast::List<ast::FieldPattern> fields, bool mutable_
 
 /// The struct or case whose fields a pattern names.
 struct CasePatterns::FieldOwner {
-    std::string name; // as messages call it
+    std::string name; // as shown in diagnostics
     Span span;
     TypeRef type = nullptr;
     std::vector<Field const*> fields;
 };
 
-/// `{ a, b: pattern }`: each pattern at the place of its field.
+/// Checks `{ a, b: pattern }`, and stores each subpattern at the index of its field.
 NodeList<Pattern*> CasePatterns::field_patterns(ast::List<ast::FieldPattern> written,
                                                 FieldOwner const& owner,
                                                 std::vector<Pattern*> elements,

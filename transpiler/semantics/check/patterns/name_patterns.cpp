@@ -1,4 +1,5 @@
-// A name in a pattern that is not a case: either a constant, which is compared, or a new variable.
+// Checks a name in a pattern that is not a case. It is either a constant to compare with or a new
+// variable.
 #include "semantics/check/patterns/patterns.hpp"
 
 #include "semantics/advice/misspelt_cases.hpp"
@@ -26,7 +27,8 @@ Local* Patterns::outer_local(std::string_view name) const
     return std::ranges::count(bound_, local) == 0 ? local : nullptr;
 }
 
-/// Whether a name without a module is a constant: a `const`, or a `let` with a capital letter.
+/// Returns whether an unqualified name is a constant: a `const`, or a `let` whose name is
+/// capitalised.
 bool Patterns::is_constant(std::string_view name) const
 {
     if (body_.scopes.find(name)) {

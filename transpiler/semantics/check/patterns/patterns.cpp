@@ -29,7 +29,8 @@ Pattern* Patterns::bind(ast::Name name, TypeRef type, Span span, bool mutable_)
     return made;
 }
 
-/// A new name, or in a later alternative the one the first alternative bound.
+/// Declares a variable. In a later alternative of an or-pattern, it returns the variable that the
+/// first alternative declared.
 Local* Patterns::bind_name(std::string_view name, Span span, TypeRef type, bool mutable_,
                            Alternatives* among)
 {
@@ -65,7 +66,7 @@ Local* Patterns::bind_name(std::string_view name, Span span, TypeRef type, bool 
     return declare(name, span, type, mutable_);
 }
 
-/// `p | q`: what one alternative names, every other one must name too.
+/// Checks `p | q`. All alternatives must bind the same names.
 Pattern* Patterns::either_pattern(ast::ManyPattern const& syntax, TypeRef type,
                                   bool mutable_bindings)
 {
@@ -116,7 +117,7 @@ Pattern* Patterns::part_of_pattern(ast::Pattern const* syntax, TypeRef type, boo
         auto* made = pattern_node<BindingPattern>(PatternKind::binding, syntax->span, type);
         made->local = bind_name(at.name.text, at.name.span, type, mutable_bindings, alternatives_);
         made->inner = pattern(at.inner, type, mutable_bindings);
-        // `m @ Inc` of several protocols is a message of that one.
+        // With several protocols, `m @ Inc` gives `m` the type of the protocol that declares `Inc`.
         bool const tells = made->inner->kind == PatternKind::case_ && !alternatives_;
         if (CasePattern const* one = tells ? &as<CasePattern>(*made->inner) : nullptr)
             made->local->type = one->error ? one->error : one->type;

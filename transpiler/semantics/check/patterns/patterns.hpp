@@ -1,4 +1,5 @@
-//! Patterns of `match`, `let` and parameters; those that name a case are in case_patterns.hpp.
+//! Checks the patterns of `match`, `let` and parameters. Patterns that name a case are in
+//! case_patterns.hpp.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -17,7 +18,8 @@ public:
     Pattern* report_mismatch(Span span, std::string text);
     Pattern* bind(ast::Name name, TypeRef type, Span span, bool mutable_);
     Pattern* pattern(ast::Pattern const* syntax, TypeRef type, bool mutable_bindings = false);
-    /// Checks the pattern of a `let`, a `for` or a parameter, where a name hides a constant.
+    /// Checks the pattern of a `let`, a `for` or a parameter, in which a name always declares a
+    /// variable, even if a constant has the same name.
     Pattern* declaration(ast::Pattern const* syntax, TypeRef type, bool mutable_bindings = false);
     /// Returns a pattern that compares with the constant that the path names, or null if the path
     /// is not a constant.
@@ -44,7 +46,7 @@ private:
     Alternatives* alternatives_ = nullptr;
     bool reading_pattern_ = false;
     bool declares_ = false;     // the pattern being read belongs to a declaration
-    std::vector<Local*> bound_; // by the pattern being read
+    std::vector<Local*> bound_; // the locals that the current pattern has bound
 };
 
 } // namespace janus::semantics

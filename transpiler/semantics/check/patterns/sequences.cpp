@@ -1,5 +1,5 @@
-// Patterns of tuples and lists, and `<<version: 4, length: 12, ...rest>>`: numbers of some bits
-// each, out of bytes.
+// Checks tuple patterns, list patterns, and bit patterns such as `<<version: 4, length: 12,
+// ...rest>>`, which split bytes into integers.
 #include "semantics/check/patterns/patterns.hpp"
 
 #include "semantics/check/body/parts.hpp"

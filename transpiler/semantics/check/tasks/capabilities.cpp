@@ -1,4 +1,4 @@
-// The capabilities of contexts, as far as they are known while the program is compiled.
+// Checks the capabilities of contexts, as far as they are known at compile time.
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/tasks/contexts.hpp"
 #include "semantics/declare/actor_annotations.hpp"
@@ -19,7 +19,7 @@ std::string listed(std::vector<std::string_view> const& capabilities)
 
 } // namespace
 
-/// The condition on its context that a function is declared with, or null.
+/// Returns the `where` condition that the function declares on its context, or null.
 ast::Expr const* Contexts::where_of(Function const& function) const
 {
     auto const found = environment_.function_syntax.find(&function);
@@ -36,7 +36,7 @@ bool Contexts::can_report_denial(Function const& function)
                                        function.result->arguments[1]);
 }
 
-/// `if not … do fail CapabilityError.CapabilityDenied end`.
+/// Makes the statement `if not condition do fail CapabilityError.CapabilityDenied end`.
 Stmt* Contexts::denial(Function const& function, Expr* condition, Span span)
 {
     Variants* denied = environment_.builtins.capability_error;
@@ -56,7 +56,7 @@ Stmt* Contexts::denial(Function const& function, Expr* condition, Span span)
     return wrap(made);
 }
 
-/// Everything the callee asks of its context.
+/// Reports the capabilities that the callee requires and that the context is not known to have.
 void Contexts::require(Function const& callee, CapabilityFacts const& facts, Span call)
 {
     std::vector<std::string_view> missing;

@@ -41,7 +41,7 @@ std::optional<std::set<std::string_view>> capability_names(ast::List<ast::Argume
 
 namespace {
 
-/// `ctx.has(…)`: the name in front, and what is asked for.
+/// The parts of a call `ctx.has(…)`.
 struct HasCall {
     ast::Name context;
     std::set<std::string_view> capabilities;

@@ -43,7 +43,7 @@ Call* Channels::channel_call(Expr* expression) const
     return channel && (function.name == "recv" || function.name == "send") ? &call : nullptr;
 }
 
-/// The error `ChannelClosed`.
+/// Makes the error `ChannelClosed`.
 Expr* Channels::all_closed(Span span)
 {
     auto* closed = environment_.make<ConstructCase>();
@@ -54,7 +54,8 @@ Expr* Channels::all_closed(Span span)
     return closed;
 }
 
-/// Leaves the function because every channel is closed.
+/// Makes the code that runs when a channel is closed. It returns the error, or panics if the
+/// function cannot fail with it.
 Expr* Channels::channel_failure(Span span)
 {
     Expr* const closed = all_closed(span);
@@ -97,7 +98,7 @@ Expr* Channels::unwrap_channel_call(Expr* made, ast::Expr const* syntax, TypeRef
 
 Expr* Channels::channel_of(ast::Call const& expression, TypeRef expected)
 {
-    // A written type has said it already.
+    // If the type is written, the profile has already been checked there.
     if (!expected)
         need_service(expression.callee->span, "channels");
     TypeRef const type = environment_.types.structure(environment_.builtins.channel,

@@ -1,5 +1,6 @@
-//! Channels and `select`. A bare `recv()` or `send(v)` yields the value: a failure leaves the
-//! function like `?`, or panics where the function cannot fail.
+//! Checks channel operations and `select`. A `recv()` or `send(v)` whose error is not handled
+//! yields its value directly. Its failure is propagated as by `?`, or panics if the function cannot
+//! fail.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -14,9 +15,10 @@ public:
     Expr* check_fallible(ast::Expr const* expression, TypeRef expected = nullptr);
     Expr* check_matched(ast::Expr const* expression, ast::Pattern const* pattern);
     Expr* unwrap_channel_call(Expr* made, ast::Expr const* syntax, TypeRef expected);
-    /// `channel(n)`: the element type comes from the first use.
+    /// Checks `channel(n)`. The element type is inferred from the first use.
     Expr* channel_of(ast::Call const& expression, TypeRef expected);
-    /// If all channels are closed, that is an error: a value where the place handles it.
+    /// Checks a `select`. It fails if all its channels are closed, and that error is part of its
+    /// value only if the enclosing expression handles it.
     Expr* select(ast::Select const& syntax, Want want, TypeRef expected);
 
 private:
@@ -26,7 +28,7 @@ private:
     void finish_select(Select& made, Want want, TypeRef expected, bool fallible);
     SelectCase select_case(ast::SelectCase const& syntax);
 
-    ast::Expr const* fallible_ = nullptr; // whose error somebody handles
+    ast::Expr const* fallible_ = nullptr; // the operand whose error is being handled
 };
 
 } // namespace janus::semantics

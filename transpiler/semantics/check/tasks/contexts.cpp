@@ -9,7 +9,8 @@ namespace janus::semantics {
 
 namespace {
 
-/// The call that `f(x) with c` is about: `await f(x)` and `try f(x)` stand around it.
+/// Returns the call that a `with` clause applies to, looking through `await`, `try`, `?` and
+/// parentheses.
 ast::Expr const* call_inside(ast::Expr const* expression)
 {
     for (;;) {
@@ -62,7 +63,7 @@ Expr* Contexts::context_value(ast::Expr const* written)
     return check_as(written, environment_.types.structure(environment_.builtins.context));
 }
 
-/// The calls of what follows get this context, which the local keeps.
+/// Binds the context to a hidden local, and makes it the default for the following calls.
 Let* Contexts::around(ast::Expr const* written)
 {
     auto* held = statement_node<Let>(StmtKind::let, written->span);
@@ -107,7 +108,7 @@ Expr* Contexts::spawn(ast::WithContext const& syntax, Expr* nursery, Span span)
                               [&] { return parts_.tasks.spawn_call(*call, nursery, span); });
 }
 
-/// Checks the operand, one call of which must take the context.
+/// Checks the operand of a `with` clause, and reports an error if its call takes no context.
 Expr* Contexts::check_with_context(ast::WithContext const& syntax,
                                    std::function<Expr*()> const& operand)
 {
@@ -137,14 +138,15 @@ Expr* Contexts::root(Span span)
     return made;
 }
 
-/// `main`, tests and what actors do are not called by anybody who could give a context.
+/// Returns whether the body is `main`, a test or part of an actor. These have no caller that could
+/// pass a context, so they get the root context.
 bool Contexts::is_entry_point() const
 {
     if (body_.actor || body_.frames.empty())
         return true;
     Function const* outermost = body_.frames.front()->function;
     bool const declared = outermost && environment_.function_syntax.contains(outermost);
-    // Also one that C++ calls, which is not the program's entry.
+    // This includes a `main` that C++ calls, although it is not the program's entry point.
     bool const is_main =
         outermost && outermost->kind == FunctionKind::free && outermost->name == "main";
     return !declared || is_main;

@@ -1,6 +1,6 @@
-//! Contexts in one body: which one a call gets that asks for one, and whether it has what the
-//! callee needs. S0101: a capability is surely not there. S3001: nobody knows, and the callee could
-//! not report it.
+//! Finds the context that each call in a body passes, and checks that it has the capabilities that
+//! the callee requires. S0101 means that a capability is certainly missing. S3001 means that it may
+//! be missing and that the callee cannot report this at run time.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -24,24 +24,27 @@ public:
     Mark mark() const { return {enclosing_.size(), proofs_.size()}; }
     void forget(Mark mark);
 
-    /// A function's own context is what its calls get. Gives back what must run first.
+    /// Makes the function's context the default for its calls. Returns the capability checks that
+    /// must run before its body.
     std::vector<Stmt*> enter(Function const& function);
-    /// `with ctx do … end`.
+    /// Checks `with ctx do … end`.
     Stmt* block(ast::WithBlock const& syntax, Want want);
-    /// `f(x) with ctx`.
+    /// Checks `f(x) with ctx`.
     Expr* tail(ast::WithContext const& syntax, Want want, TypeRef expected);
-    /// `nursery with ctx`: the context, held by a local.
+    /// Checks the context of `nursery with ctx`, and returns the `let` that holds it.
     Let* of_nursery(ast::Expr const& written);
-    /// `spawn f(x) with ctx`.
+    /// Checks `spawn f(x) with ctx`.
     Expr* spawn(ast::WithContext const& syntax, Expr* nursery, Span span);
-    /// The argument of `callee`'s context parameter; null if it has none. C++ that `@requires`
-    /// something is only checked.
+    /// Returns the argument for the callee's context parameter, or null if it has none. An extern
+    /// function with `@requires` is passed no context, but its capabilities are checked.
     Expr* argument(Function const& callee, Span call);
-    /// `has`, `only` and `cancel` of a context; null for its other methods.
+    /// Checks the methods `has`, `only` and `cancel` of a context. Returns null for other methods.
     Expr* method(Expr* receiver, ast::Name name, CallArguments const& arguments);
-    /// `if ctx.has(.a) do`: known in what follows.
+    /// Records the capabilities that a condition such as `ctx.has(.a)` proves for the code after
+    /// it.
     void learn(ast::Expr const* condition, bool holds);
-    /// `let c = ctx.only(.a)`.
+    /// Records the capabilities of a context that is bound to a local, as in `let c =
+    /// ctx.only(.a)`.
     void note(Local const& local, Expr const& value);
 
 private:
@@ -60,11 +63,11 @@ private:
     bool can_report_denial(Function const& function);
     Stmt* denial(Function const& function, Expr* condition, Span span);
 
-    std::vector<Expr*> enclosing_; // the contexts of calls here, the innermost last
+    std::vector<Expr*> enclosing_; // the contexts in scope, innermost last
     std::vector<std::pair<Local const*, std::string_view>> proofs_;
     std::map<Local const*, CapabilityFacts> facts_;
-    std::vector<std::pair<Span, ast::WithContext const*>>
-        pending_contexts_; // of calls that are checked now
+    // The `with` clauses that no call has consumed yet, each with the span of its call.
+    std::vector<std::pair<Span, ast::WithContext const*>> pending_contexts_;
 };
 
 } // namespace janus::semantics

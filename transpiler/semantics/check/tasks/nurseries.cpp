@@ -92,7 +92,8 @@ Expr* Tasks::nursery(ast::Nursery const& expression, Want want)
     return made;
 }
 
-/// The first failure of a task leaves the function like `?` does.
+/// Checks that the errors of the tasks fit the function's error type, because the nursery
+/// propagates the first failure as `?` does.
 void Tasks::check_task_errors(NurseryBlock& made)
 {
     TypeRef const function_error = made.propagates_as;

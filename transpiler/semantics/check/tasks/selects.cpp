@@ -52,7 +52,8 @@ void Channels::finish_select(Select& made, Want want, TypeRef expected, bool fal
     for (Expr** other : {&made.timeout_body, &made.default_body})
         if (*other)
             branches.push_back(other);
-    // At the end of a block it may be there for what it does.
+    // A `select` at the end of a block is treated as a statement if one of its branches has no
+    // value.
     bool const effect = std::any_of(branches.begin(), branches.end(), [this](Expr** branch) {
         return resolve((*branch)->type)->kind == TypeKind::void_;
     });

@@ -34,7 +34,8 @@ void Tasks::require_await(Function const& function, Span call)
                .at(function.span, fmt::format("`{}` is declared async", name)));
 }
 
-/// The nursery a `spawn` belongs to; null for `async` outside of any. Reports what may not be.
+/// Sets `nursery` to the innermost nursery, or to null if there is none. Returns false for a
+/// `spawn` outside any nursery, where only `async` is allowed.
 bool Tasks::find_nursery(ast::Spawn const& expression, Expr*& nursery)
 {
     nursery =
@@ -43,7 +44,7 @@ bool Tasks::find_nursery(ast::Spawn const& expression, Expr*& nursery)
         return true;
     auto const* name = ast::get_if<ast::NameExpr>(expression.target);
     if (name && body_.context.scope->is_poisoned(name->name.text))
-        return false; // it may be an actor
+        return false; // the name's broken declaration may have been an actor
     report(Diagnostic{Code::S0100, expression.span, "spawn needs a nursery"}.suggest(
         "put it inside `nursery do … end`"));
     return false;
@@ -70,7 +71,7 @@ Expr* Tasks::spawn_value(ast::Spawn const& expression, Expr* nursery)
         return spawn_block(*ast::as<ast::BlockExpr>(*target).block, nursery, expression.span);
     if (auto const* call = ast::get_if<ast::Call>(target))
         return spawn_call(*call, nursery, expression.span);
-    // `spawn f` and `spawn f, a` are the call without its parentheses.
+    // `spawn f` and `spawn f, a` are calls without parentheses.
     ast::Call call;
     call.kind = ast::ExprKind::call;
     call.span = expression.span;
@@ -82,7 +83,7 @@ Expr* Tasks::spawn_value(ast::Spawn const& expression, Expr* nursery)
     return spawn_call(call, nursery, expression.span);
 }
 
-/// `spawn do … end`: a closure whose errors are the task's.
+/// Checks `spawn do … end` as a closure whose errors make the task fail.
 Expr* Tasks::spawn_block(ast::Block const& body, Expr* nursery, Span span)
 {
     ast::Closure syntax;

@@ -1,4 +1,4 @@
-//! `async`, `await`, and nurseries with the tasks in them.
+//! Checks `async`, `await`, nurseries and the tasks in them.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -11,16 +11,17 @@ class Tasks : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// `await e`: what an async call yields, or what a task returned.
+    /// Checks `await e`, which yields the result of an async call or of a task.
     Expr* await(ast::Wrapped const& expression, Want want);
-    /// An async function runs only where that is said.
+    /// Reports a call of an async function that is neither awaited nor spawned.
     void require_await(Function const& function, Span call);
     Expr* spawn_task(ast::Spawn const& expression);
-    /// `spawn f(a, b)`: the arguments are evaluated here, the call is made by the task.
+    /// Checks `spawn f(a, b)`. The arguments are evaluated immediately, and the task makes the
+    /// call.
     Expr* spawn_call(ast::Call const& call, Expr* nursery, Span span);
-    /// Notes the error type of a task, for a nursery that passes its failure on.
+    /// Records the error type of a task, so that its nursery can propagate the error.
     void record_task_error(Local const& nursery, TypeRef result);
-    /// `n.spawn(f, a)`, `n.spawn(|| e)`.
+    /// Checks `n.spawn(f, a)` or `n.spawn(|| e)`.
     Expr* nursery_spawn(Expr* nursery, CallArguments const& arguments);
     Expr* nursery(ast::Nursery const& expression, Want want);
 
