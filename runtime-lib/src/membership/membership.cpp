@@ -17,7 +17,7 @@ Membership::Membership(Settings settings, RecoveringStore& store, Peers& peers, 
 void Membership::start()
 {
     peers_.reply_to_probe = [this](NodeId prober, ProbeFrame const& probe) {
-        return probes_->answer(prober, probe);
+        return probes_->reply(prober, probe);
     };
     begin_as_new_member();
     tick();

@@ -141,35 +141,35 @@ void Probes::ask(Contact& contact)
     }
 }
 
-ProbeFrame Probes::answer(NodeId prober, ProbeFrame const& probe)
+ProbeFrame Probes::reply(NodeId prober, ProbeFrame const& probe)
 {
     adopt_newer_view(probe);
-    ProbeFrame answer = frame_for(probe.view);
-    answer.sent = probe.sent;
+    ProbeFrame reply = frame_for(probe.view);
+    reply.sent = probe.sent;
     auto const known = contacts_.find(prober);
-    if (known == contacts_.end() || probe.view != answer.view) {
-        return answer;
+    if (known == contacts_.end() || probe.view != reply.view) {
+        return reply;
     }
     Contact& contact = *known->second;
-    answer.grants_lease =
+    reply.grants_lease =
         owner_.may_grant_lease() && !contact.has_vote && now() - contact.heard < recently;
-    if (answer.grants_lease) {
+    if (reply.grants_lease) {
         contact.given_grant_until = now() + grant_duration;
     }
     if (!contact.counts && contact.received_grant_until > now()) {
         contact.counts = true;
         owner_.reconsider();
     }
-    answer.confirms = contact.counts;
-    return answer;
+    reply.confirms = contact.counts;
+    return reply;
 }
 
 void Probes::read(Shared const& contact, std::string_view piece)
 {
     contact->reader.add(piece);
     while (std::optional<Frame> const frame = contact->reader.next()) {
-        if (Option<ProbeFrame> const answer = frame->as<ProbeFrame>()) {
-            on_probe_reply(*contact, *answer);
+        if (Option<ProbeFrame> const reply = frame->as<ProbeFrame>()) {
+            on_probe_reply(*contact, *reply);
         }
     }
     if (piece.empty() || contact->reader.failed()) {

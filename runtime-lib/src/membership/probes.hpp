@@ -40,7 +40,7 @@ public:
 
     // Call it at least four times a second, and whenever the roster has changed.
     void tick();
-    ProbeFrame answer(NodeId prober, ProbeFrame const& probe);
+    ProbeFrame reply(NodeId prober, ProbeFrame const& probe);
 
     // Until then more than half of the members will not vote against this one.
     std::int64_t lease_granted_until() const;

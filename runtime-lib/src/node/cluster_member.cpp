@@ -169,7 +169,7 @@ bool ClusterMember::has_room(Address actor, bool is_strict) noexcept
 
 void ClusterMember::request_abandoned(Cell& peer) noexcept
 {
-    post_to_peer(peer, [](Peer& remote) { remote.look_for_abandoned(); });
+    post_to_peer(peer, [](Peer& remote) { remote.mark_abandoned_calls(); });
 }
 
 std::string ClusterMember::readiness_problem()

@@ -26,9 +26,9 @@ enum class FrameKind : std::uint8_t {
     received,  // how many bytes of the kinds from `message` on have come
     probe,     // on connections of their own
     message,
-    answer,
+    reply,
     signal,
-    note,
+    control,
     mailbox,
     types,
     cancel,
@@ -116,7 +116,7 @@ struct MessageHead {
 };
 
 struct ReplyFrame {
-    static constexpr FrameKind kind = FrameKind::answer;
+    static constexpr FrameKind kind = FrameKind::reply;
 
     std::uint64_t call = 0;
     Bytes content;
@@ -162,18 +162,18 @@ struct SignalFrame {
 };
 
 struct ControlFrame {
-    static constexpr FrameKind kind = FrameKind::note;
+    static constexpr FrameKind kind = FrameKind::control;
     ActorName grain;
-    GrainControl note;
+    GrainControl control;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("grain", grain);
-        archive& boost::serialization::make_nvp("kind", note.kind);
-        archive& boost::serialization::make_nvp("ticket", note.subscription);
-        archive& boost::serialization::make_nvp("node", note.node);
-        archive& boost::serialization::make_nvp("epoch", note.epoch);
-        archive& boost::serialization::make_nvp("reason", note.reason);
+        archive& boost::serialization::make_nvp("kind", control.kind);
+        archive& boost::serialization::make_nvp("ticket", control.subscription);
+        archive& boost::serialization::make_nvp("node", control.node);
+        archive& boost::serialization::make_nvp("epoch", control.epoch);
+        archive& boost::serialization::make_nvp("reason", control.reason);
     }
 };
 

@@ -311,12 +311,12 @@ void Peer::on_counted_frame(Frame const& frame)
 {
     if (frame.kind == FrameKind::message) {
         on_message(frame.content);
-    } else if (Option<ControlFrame> const note = frame.as<ControlFrame>()) {
-        on_control_message(*note);
+    } else if (Option<ControlFrame> const control = frame.as<ControlFrame>()) {
+        on_control_message(*control);
     } else if (Option<MailboxFrame> const mailbox = frame.as<MailboxFrame>()) {
         set_full_there(import_there(mailbox->actor), mailbox->is_full);
-    } else if (Option<ReplyFrame> const answer = frame.as<ReplyFrame>()) {
-        on_reply(*answer);
+    } else if (Option<ReplyFrame> const reply = frame.as<ReplyFrame>()) {
+        on_reply(*reply);
     } else if (Option<TypesFrame> const types = frame.as<TypesFrame>()) {
         on_types(*types);
     } else if (Option<SignalFrame> const signal = frame.as<SignalFrame>()) {

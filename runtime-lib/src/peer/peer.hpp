@@ -39,7 +39,7 @@ public:
 
     // -- in its own turn
     void send_message(Address to, Envelope* envelope, std::int64_t delay = 0);
-    void tell(Address grain, GrainControl note);
+    void tell(Address grain, GrainControl control);
     void keep_until_acked(std::shared_ptr<void const> token);
     void joined(std::string address);
     void lost();
@@ -48,8 +48,8 @@ public:
     // Null: nobody listens there.
     void dialled(std::unique_ptr<Stream> stream);
     void read(std::uint64_t stream, std::string_view piece);
-    void answer(std::uint64_t call, EncodedReply answer);
-    void look_for_abandoned() { has_abandoned_ = true; }
+    void reply(std::uint64_t call, EncodedReply reply);
+    void mark_abandoned_calls() { has_abandoned_ = true; }
 
     // What is under way between the two nodes. For simulations, between turns.
     struct Open {
@@ -111,7 +111,7 @@ private:
     Address import_there(ActorName const& name);
     void on_signal(SignalFrame const& frame);
     void on_monitor(SignalFrame const& frame, Address target, Address watcher);
-    void refuse_signal_there(SignalFrame::What answer, SignalFrame const& frame);
+    void refuse_signal_there(SignalFrame::What reply, SignalFrame const& frame);
 
     std::size_t unacked_bytes() const { return reliable_link_.unacked_bytes() + bulk_.size(); }
     bool has_pending_work() const

@@ -49,10 +49,10 @@ Address PeerReferences::import_actor(ActorName const& name, Protocols const& pro
     return target != nullptr ? Address{target, name.generation, name.number} : Address{};
 }
 
-void PeerReferences::send_answer(std::uint64_t call, EncodedReply answer) noexcept
+void PeerReferences::send_reply(std::uint64_t call, EncodedReply reply) noexcept
 {
-    auto const kept = std::make_shared<EncodedReply>(std::move(answer));
-    post_to_peer(peer_cell_, [call, kept](Peer& peer) { peer.answer(call, std::move(*kept)); });
+    auto const kept = std::make_shared<EncodedReply>(std::move(reply));
+    post_to_peer(peer_cell_, [call, kept](Peer& peer) { peer.reply(call, std::move(*kept)); });
 }
 
 std::int64_t PeerReferences::elapsed_milliseconds() noexcept

@@ -89,22 +89,23 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
     drop_silently(envelope, AskError{AskError::NoReply{}});
 }
 
-void Peer::tell(Address grain, GrainControl note)
+void Peer::tell(Address grain, GrainControl control)
 {
     if (state_ == State::member) {
-        send_frame(grain, to_frame(ControlFrame{references_.export_actor(grain), std::move(note)}));
+        send_frame(grain,
+                   to_frame(ControlFrame{references_.export_actor(grain), std::move(control)}));
     }
 }
 
-void Peer::answer(std::uint64_t call, EncodedReply answer)
+void Peer::reply(std::uint64_t call, EncodedReply reply)
 {
     if (state_ == State::member) {
         is_awaited_ = true;
-        keep_calls(std::move(answer.calls));
+        keep_calls(std::move(reply.calls));
         requests_.erase(call);
-        ReplyFrame const frame{call, Bytes(answer.bytes)};
-        answer.bytes.size() > BulkLane::piece ? bulk_.add(BulkLane::caller, to_frame(frame))
-                                              : reliable_link_.send(frame);
+        ReplyFrame const frame{call, Bytes(reply.bytes)};
+        reply.bytes.size() > BulkLane::piece ? bulk_.add(BulkLane::caller, to_frame(frame))
+                                             : reliable_link_.send(frame);
         if (cell().runtime->should_inject(Faults::Site::bug_replies_twice)) {
             reliable_link_.send(frame);
         }
@@ -279,8 +280,8 @@ void Peer::deliver(Envelope* envelope)
 void Peer::on_control_message(ControlFrame frame)
 {
     if (Address const grain = references_.import_actor(frame.grain, {}); grain.is_grain()) {
-        frame.note.from = node_;
-        cell().runtime->grains->tell(grain, std::move(frame.note));
+        frame.control.from = node_;
+        cell().runtime->grains->tell(grain, std::move(frame.control));
     } else {
         reject(Rejected::receiver, "a question about a grain that this program cannot have");
     }
@@ -290,8 +291,8 @@ void Peer::on_reply(ReplyFrame const& frame)
 {
     auto const call = calls_.extract(frame.call);
     if (call.empty()) {
-        reject(Rejected::answer, "an answer to a call that is not open");
-    } else if (!call.mapped().answer(frame.content.view(), references_)) {
+        reject(Rejected::reply, "an answer to a call that is not open");
+    } else if (!call.mapped().reply(frame.content.view(), references_)) {
         reject(Rejected::message, "an answer that cannot be read");
     }
 }
@@ -353,10 +354,10 @@ void Peer::on_monitor(SignalFrame const& frame, Address target, Address watcher)
 }
 
 // Who watches or is linked with an actor that has gone learns so.
-void Peer::refuse_signal_there(SignalFrame::What answer, SignalFrame const& frame)
+void Peer::refuse_signal_there(SignalFrame::What reply, SignalFrame const& frame)
 {
     SignalFrame back;
-    back.what = static_cast<std::uint8_t>(answer);
+    back.what = static_cast<std::uint8_t>(reply);
     back.to = frame.from;
     back.from = frame.to;
     back.monitor = frame.monitor;

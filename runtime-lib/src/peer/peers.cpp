@@ -38,10 +38,10 @@ void Peers::begin_as(NodeId self)
     }
 }
 
-void Peers::tell(Address grain, GrainControl note)
+void Peers::tell(Address grain, GrainControl control)
 {
     post_to_peer(*grain.cell,
-                 [grain, note = std::move(note)](Peer& peer) { peer.tell(grain, note); });
+                 [grain, control = std::move(control)](Peer& peer) { peer.tell(grain, control); });
 }
 
 void Peers::keep_until_acked(Cell& target, std::shared_ptr<void const> token)
@@ -183,17 +183,17 @@ bool Peers::validate_hello(Option<Hello> const& hello)
 void Peers::reply_to_probes(Handshake& handshake, bool has_ended)
 {
     handshake.reader.allow(FrameReader::max_probe_frame);
-    std::string answers;
+    std::string replies;
     while (std::optional<Frame> const frame = handshake.reader.next()) {
         if (Option<ProbeFrame> const probe = frame->as<ProbeFrame>()) {
             handshake.has_probed = true;
-            answers += to_frame(reply_to_probe(*handshake.prober, *probe));
+            replies += to_frame(reply_to_probe(*handshake.prober, *probe));
         }
     }
     if (has_ended || handshake.reader.failed()) {
         probers_.erase(handshake.number);
     } else {
-        probers_.at(handshake.number)->write(answers);
+        probers_.at(handshake.number)->write(replies);
     }
 }
 

@@ -44,7 +44,7 @@ public:
     std::function<ProbeFrame(NodeId asker, ProbeFrame const&)> reply_to_probe;
 
     // Behind the messages to that cell of a grain on another node.
-    void tell(Address grain, GrainControl note);
+    void tell(Address grain, GrainControl control);
     void send_timer(Address grain, SuspendedTimer timer);
     // See GrainDirectory::inherit.
     void transfer_message(Address grain, OwnedEnvelope message);

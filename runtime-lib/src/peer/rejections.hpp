@@ -17,7 +17,7 @@ enum class Rejected : std::uint8_t {
     unauthenticated, // a connection of no member
     itself,          // a connection of this very node
     frame,           // bytes that are none, or lie about their length
-    answer,          // to a call that is not open
+    reply,           // to a call that is not open
     message_type,    // or revision, which this program does not know
     message,         // of a known type, but unreadable
     receiver         // it has ended, or never was

@@ -21,9 +21,9 @@ Barrier::Barrier(RouteContext& context, Migration const& move,
     }
 }
 
-void Barrier::on_reply(GrainControl const& note)
+void Barrier::on_reply(GrainControl const& control)
 {
-    is_held_ = is_held_ || hold_ == SubscriptionId{note.from, note.subscription};
+    is_held_ = is_held_ || hold_ == SubscriptionId{control.from, control.subscription};
 }
 
 bool Barrier::tries_to_end()

@@ -23,7 +23,7 @@ public:
         return move.begun == begun_ && move.target == hold_.node;
     }
     // The next host's `holding`.
-    void on_reply(GrainControl const& note);
+    void on_reply(GrainControl const& control);
     // The row may be given away.
     bool is_held() const { return is_held_; }
     // True: the next host has been told to go on.

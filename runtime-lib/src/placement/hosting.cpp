@@ -203,11 +203,11 @@ bool Hosting::must_leave()
     return is_leaving();
 }
 
-void Hosting::on_reply(GrainControl const& note)
+void Hosting::on_reply(GrainControl const& control)
 {
-    if (offer_ == SubscriptionId{note.from, note.subscription}) {
+    if (offer_ == SubscriptionId{control.from, control.subscription}) {
         transfer_state_ =
-            note.kind == GrainControl::accept ? TransferState::accepted : TransferState::arrived;
+            control.kind == GrainControl::accept ? TransferState::accepted : TransferState::arrived;
     }
 }
 

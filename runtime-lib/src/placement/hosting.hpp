@@ -57,7 +57,7 @@ public:
     // Once it has left: false until the target has what is left in the mailbox.
     bool transfer_mailbox();
     // The target's `accept` or `arrived`.
-    void on_reply(GrainControl const& note);
+    void on_reply(GrainControl const& control);
 
     // The messages of the timers that on_activate has set, and will set on the next node too.
     std::vector<std::string_view> renewed_timers;

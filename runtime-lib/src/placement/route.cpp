@@ -141,11 +141,11 @@ bool Route::try_release()
     return true;
 }
 
-void Route::on_control(GrainControl const& note)
+void Route::on_control(GrainControl const& control)
 {
-    SubscriptionId const subscription{note.from, note.subscription};
+    SubscriptionId const subscription{control.from, control.subscription};
     bool const is_ours = subscription_ && subscription_->subscription == subscription;
-    switch (note.kind) {
+    switch (control.kind) {
     case GrainControl::subscribe_if_hosted:
         return hosting_ ? pending_subscribers_.push_back(subscription)
                         : context_.tell(subscription, {GrainControl::redirect});
@@ -169,25 +169,25 @@ void Route::on_control(GrainControl const& note)
     case GrainControl::redirect:
         if (is_ours) {
             subscription_.reset();
-            hint_ = note.node;
+            hint_ = control.node;
         }
         return;
     case GrainControl::ended:
         if (is_ours) {
             subscription_->watches = false;
         }
-        return hosting_ ? void() : notify_watchers(context_.cell, note.reason);
+        return hosting_ ? void() : notify_watchers(context_.cell, control.reason);
     case GrainControl::offer:
     case GrainControl::accept:
     case GrainControl::transferred:
     case GrainControl::arrived:
-        return on_transfer_message(note);
+        return on_transfer_message(control);
     case GrainControl::hold:
     case GrainControl::holding:
     case GrainControl::proceed:
-        return on_barrier_message(note);
+        return on_barrier_message(control);
     default:
-        return hosting_ && !is_held() ? handle_command(note) : commands_.push_back(note);
+        return hosting_ && !is_held() ? handle_command(control) : commands_.push_back(control);
     }
 }
 

@@ -27,7 +27,7 @@ public:
     bool must_leave() override { return hosting_->must_leave(); }
     Option<String> destination() const override;
     RecentReceivers& receivers() override { return receivers_; }
-    void on_control(GrainControl const& note) override;
+    void on_control(GrainControl const& control) override;
     void accept_transferred(OwnedEnvelope message) override;
     void ended(ExitReason const& reason) override;
 
@@ -62,9 +62,9 @@ private:
     void watch_barrier();
     // What it has sent from its former host may still be on its way.
     bool is_held();
-    void on_barrier_message(GrainControl const& note);
+    void on_barrier_message(GrainControl const& control);
     void hand_over();
-    void on_transfer_message(GrainControl const& note);
+    void on_transfer_message(GrainControl const& control);
     // False while it waits.
     bool look_up();
     void found(LoadResult result);

@@ -109,16 +109,16 @@ Option<String> Route::destination() const
     return target != nullptr ? Option<String>(target->name) : none;
 }
 
-void Route::on_transfer_message(GrainControl const& note)
+void Route::on_transfer_message(GrainControl const& control)
 {
-    SubscriptionId const offer{note.from, note.subscription};
-    if (note.kind == GrainControl::transferred) {
+    SubscriptionId const offer{control.from, control.subscription};
+    if (control.kind == GrainControl::transferred) {
         context_.tell(offer, {GrainControl::arrived});
-    } else if (note.kind != GrainControl::offer) {
-        hosting_ ? hosting_->on_reply(note) : void();
+    } else if (control.kind != GrainControl::offer) {
+        hosting_ ? hosting_->on_reply(control) : void();
     } else if (!hosting_ && !is_lost() && !(subscription_ && subscription_->is_granted)) {
         // First, for a drain that begins now must wait for it.
-        auto expected = std::make_unique<MailboxTransfer>(context_, note.epoch);
+        auto expected = std::make_unique<MailboxTransfer>(context_, control.epoch);
         if (!context_.placement.is_draining) {
             incoming_transfer_ = std::move(expected);
             context_.tell(offer, {GrainControl::accept});
@@ -162,17 +162,17 @@ bool Route::is_held()
     return left > 0;
 }
 
-void Route::on_barrier_message(GrainControl const& note)
+void Route::on_barrier_message(GrainControl const& control)
 {
-    SubscriptionId const hold{note.from, note.subscription};
-    if (note.kind == GrainControl::hold) {
+    SubscriptionId const hold{control.from, control.subscription};
+    if (control.kind == GrainControl::hold) {
         hold_ = hold;
         held_until_ = context_.now() + RecentReceivers::max_transit_ms;
         context_.tell(hold, {GrainControl::holding});
-    } else if (note.kind == GrainControl::proceed && hold == hold_) {
+    } else if (control.kind == GrainControl::proceed && hold == hold_) {
         held_until_ = 0;
-    } else if (note.kind == GrainControl::holding && barrier_) {
-        barrier_->on_reply(note);
+    } else if (control.kind == GrainControl::holding && barrier_) {
+        barrier_->on_reply(control);
     }
 }
 

@@ -39,10 +39,10 @@ public:
         there.cell = &placement.peers.cell_for(node);
         return there;
     }
-    void tell(SubscriptionId subscription, GrainControl note) const
+    void tell(SubscriptionId subscription, GrainControl control) const
     {
-        note.subscription = subscription.number;
-        placement.peers.tell(on(subscription.node), std::move(note));
+        control.subscription = subscription.number;
+        placement.peers.tell(on(subscription.node), std::move(control));
     }
 
     void wake_within(std::int64_t milliseconds)

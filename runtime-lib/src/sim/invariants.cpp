@@ -16,7 +16,7 @@ namespace {
 // Simulated nodes are all honest, so one that must be rejected has a bug.
 std::string broken_protocol(Peers& node)
 {
-    if (node.rejections().count(Rejected::answer) != 0) {
+    if (node.rejections().count(Rejected::reply) != 0) {
         return "an ask was answered twice";
     }
     return node.rejections().count(Rejected::frame) != 0 ? "a damaged frame has come" : "";

@@ -18,7 +18,7 @@ public:
     void exchange(TableRequest request, Done done) override
     {
         model_.timeline_.at(
-            later(model_), Timeline::nobody,
+            later(model_), Timeline::no_node,
             [&model = model_, node = node_, request = std::move(request), done] {
                 bool const is_cut = model.cut_.contains(node);
                 TableResult result =

@@ -18,7 +18,7 @@ public:
         in_->reader = nullptr;
         in_->waiting.clear();
         in_->is_unread = true;
-        network_.tell_sent(in_);
+        network_.notify_sent(in_);
         out_->all_sent = nullptr;
         network_.end(out_);
     }
@@ -108,8 +108,8 @@ std::int64_t SimNetwork::delay()
 
 void SimNetwork::connect(std::size_t from, std::string const& address, Net::Connected connected)
 {
-    auto const answer = [this, from, connected](std::shared_ptr<std::unique_ptr<Stream>> stream,
-                                                bool is_refused = false) {
+    auto const reply = [this, from, connected](std::shared_ptr<std::unique_ptr<Stream>> stream,
+                                               bool is_refused = false) {
         timeline_.at(timeline_.now() + delay(), from,
                      [=] { connected(std::move(*stream), is_refused); });
     };
@@ -117,7 +117,7 @@ void SimNetwork::connect(std::size_t from, std::string const& address, Net::Conn
     std::size_t const to = listener == listeners_.end() ? from : listener->second.first;
     bool const reaches = listener != listeners_.end() && passes(from, to) && passes(to, from);
     if (!reaches || !listener->second.second) {
-        return answer(std::make_shared<std::unique_ptr<Stream>>(), reaches);
+        return reply(std::make_shared<std::unique_ptr<Stream>>(), reaches);
     }
     auto const there = std::make_shared<Pipe>(Pipe{from, to});
     auto const back = std::make_shared<Pipe>(Pipe{to, from});
@@ -132,7 +132,7 @@ void SimNetwork::connect(std::size_t from, std::string const& address, Net::Conn
             accepted(std::move(stream));
         }
     });
-    answer(
+    reply(
         std::make_shared<std::unique_ptr<Stream>>(std::make_unique<SimStream>(*this, back, there)));
 }
 
@@ -182,7 +182,7 @@ void SimNetwork::deliver(std::shared_ptr<Pipe> const& pipe)
         std::string const piece = std::move(pipe->waiting.front());
         pipe->waiting.erase(pipe->waiting.begin());
         if (pipe->unsent() != 0) {
-            tell_sent(pipe);
+            notify_sent(pipe);
         }
         pipe->under_way -= piece.size();
         // The reader may close the stream, and with it end itself.
@@ -196,7 +196,7 @@ void SimNetwork::deliver_soon(std::shared_ptr<Pipe> const& pipe)
     timeline_.at(timeline_.now(), pipe->to, [this, pipe] { deliver(pipe); });
 }
 
-void SimNetwork::tell_sent(std::shared_ptr<Pipe> const& pipe)
+void SimNetwork::notify_sent(std::shared_ptr<Pipe> const& pipe)
 {
     if (pipe->all_sent) {
         timeline_.at(timeline_.now(), pipe->from, [pipe] {
@@ -210,7 +210,7 @@ void SimNetwork::tell_sent(std::shared_ptr<Pipe> const& pipe)
 void SimNetwork::heal(std::size_t from)
 {
     std::erase_if(cut_,
-                  [from](auto link) { return from == Timeline::nobody || link.first == from; });
+                  [from](auto link) { return from == Timeline::no_node || link.first == from; });
     for (std::weak_ptr<Pipe> const& each : pipes_) {
         if (std::shared_ptr<Pipe> const pipe = each.lock()) {
             deliver_soon(pipe);
@@ -231,7 +231,7 @@ void SimNetwork::reset(std::shared_ptr<Pipe> const& pipe)
 {
     pipe->broken = true;
     end(pipe);
-    tell_sent(pipe);
+    notify_sent(pipe);
 }
 
 void SimNetwork::close(std::size_t node, bool is_silent)

@@ -31,7 +31,7 @@ public:
     void cut(std::size_t from, std::size_t to) { cut_.emplace(from, to); }
     bool has_cuts() const noexcept { return !cut_.empty(); }
     // The links from one node, or from all.
-    void heal(std::size_t from = Timeline::nobody);
+    void heal(std::size_t from = Timeline::no_node);
     // Ends all streams; what is on its way is lost.
     void reset();
     // Its streams end at their other side, unless its machine has gone too.
@@ -79,7 +79,7 @@ private:
     void send(std::shared_ptr<Pipe> const& pipe, std::string piece);
     void deliver(std::shared_ptr<Pipe> const& pipe);
     void deliver_soon(std::shared_ptr<Pipe> const& pipe);
-    void tell_sent(std::shared_ptr<Pipe> const& pipe);
+    void notify_sent(std::shared_ptr<Pipe> const& pipe);
     void reset(std::shared_ptr<Pipe> const& pipe);
     void connect(std::size_t from, std::string const& address, Net::Connected connected);
 

@@ -16,7 +16,7 @@ namespace janus::detail {
 
 class Timeline {
 public:
-    static constexpr std::size_t nobody = SIZE_MAX;
+    static constexpr std::size_t no_node = SIZE_MAX;
     static constexpr std::size_t fault_schedule = SIZE_MAX - 1; // what is done to the nodes
 
     explicit Timeline(ManualClock& clock) : clock_(clock) {}

@@ -59,7 +59,7 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
 {
     sockets_.stalls = settings_.faults.chosen_by(seed).net;
     sockets_.hangs_up = settings_.faults.chosen_by(seed).hangup;
-    store_.violated = [this](std::string what) { note(std::move(what)); };
+    store_.violated = [this](std::string what) { record_violation(std::move(what)); };
     store_.exchanged = [this] {
         check_members();
         check_progress();
@@ -74,7 +74,7 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
         start_another();
     }
     if (settings_.nodes > 1) {
-        note(run_until_stable() ? "" : "the nodes have not found each other");
+        record_violation(run_until_stable() ? "" : "the nodes have not found each other");
         schedule_faults(*this, settings_.faults.chosen_by(seed_), mixed(seed + 0xC1));
     }
 }
@@ -232,23 +232,23 @@ void World::check_members()
     for (std::size_t const number : living()) {
         Lease const& lease = member(number).placement().lease;
         if (lease.is_held()) {
-            note(duplicate_activation(served, member(number).placement()));
+            record_violation(duplicate_activation(served, member(number).placement()));
         }
         if (store_.is_behind(number)) {
             continue;
         }
         if (lease.is_held() && !store_.membership().is_active(lease.holder())) {
-            note("a node serves that is no member");
+            record_violation("a node serves that is no member");
         }
         if (lease.is_held()) {
-            note(misplaced_grain(member(number).placement(), store_.rows()));
+            record_violation(misplaced_grain(member(number).placement(), store_.rows()));
         }
         if (!lease.is_held() && member(number).readiness_problem().empty()) {
-            note("a node says that it is ready, but does not serve");
+            record_violation("a node says that it is ready, but does not serve");
         }
     }
     if (store_.membership().count(Member::dead) != 0) {
-        executor_.when_quiet([this] { note(violated_invariant(living_peers())); });
+        executor_.when_quiet([this] { record_violation(violated_invariant(living_peers())); });
     }
 }
 
@@ -263,9 +263,9 @@ void World::check_progress()
         is_calm = is_calm && !member(number).placement().host.is_stopping();
     }
     verdict_.see(is_calm && verdict_.now() >= recovers_until_ && is_stable());
-    if (verdict_.now() - looked_ >= 1'000) {
-        looked_ = verdict_.now();
-        checks_.progress.look(living_runtimes(), store_.rows(), store_.membership());
+    if (verdict_.now() - last_progress_check_ >= 1'000) {
+        last_progress_check_ = verdict_.now();
+        checks_.progress.check(living_runtimes(), store_.rows(), store_.membership());
     }
 }
 
@@ -281,7 +281,8 @@ void World::stop()
             crash(number);
         }
     }
-    note(run_until_stable() ? "" : "after healing, the nodes do not agree on the members");
+    record_violation(run_until_stable() ? ""
+                                        : "after healing, the nodes do not agree on the members");
     if (!std::exchange(has_stopped_, true)) {
         check_reachability(living_runtimes(), store_.rows(), executor_, verdict_);
     }
@@ -316,8 +317,8 @@ void World::settle()
         return world.executor_.is_quiet() && world.leak().empty();
     };
     executor_.run_until(is_at_rest, this, timeline_.now() + seconds(30).nanoseconds());
-    note(violated_invariant(living_peers()));
-    note(leak());
+    record_violation(violated_invariant(living_peers()));
+    record_violation(leak());
 }
 
 int World::exit_code()

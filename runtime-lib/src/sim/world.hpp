@@ -90,7 +90,10 @@ private:
     std::vector<Runtime*> living_runtimes();
     std::vector<Peers*> living_peers();
     std::string leak();
-    void note(std::string violation) { verdict_.note(std::move(violation)); }
+    void record_violation(std::string violation)
+    {
+        verdict_.record_violation(std::move(violation));
+    }
 
     std::uint64_t const seed_;
     Settings const settings_;
@@ -105,8 +108,8 @@ private:
     SimNetwork network_;
     SimNetwork sockets_;
     ModelStore store_;
-    std::int64_t looked_ = 0;         // for progress, in milliseconds
-    std::int64_t recovers_until_ = 0; // from a failover
+    std::int64_t last_progress_check_ = 0; // for progress, in milliseconds
+    std::int64_t recovers_until_ = 0;      // from a failover
     bool has_stopped_ = false;
     std::vector<std::unique_ptr<Machine>> nodes_;
 };

@@ -1,7 +1,7 @@
 #pragma once
 // ReferenceTable: what the way to one other node knows of references. Actors and callers cannot
 // travel; a message names them instead, and the table of either side knows who is meant. The codec
-// calls it while it encodes or decodes, on the same thread; `send_answer` on any thread. A table
+// calls it while it encodes or decodes, on the same thread; `send_reply` on any thread. A table
 // outlives all replies that were decoded with it.
 
 #include <atomic>
@@ -56,7 +56,7 @@ public:
     // The answer to a call that the other node has numbered. Exactly one for each call of a message
     // that was decoded or refused, also if its last reply died unanswered. May come during the
     // decoding.
-    virtual void send_answer(std::uint64_t call, EncodedReply answer) noexcept = 0;
+    virtual void send_reply(std::uint64_t call, EncodedReply reply) noexcept = 0;
 
     // By the clock that deadlines of requests are counted on, see `Scheduler`.
     virtual std::int64_t elapsed_milliseconds() noexcept = 0;

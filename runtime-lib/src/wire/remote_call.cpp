@@ -7,7 +7,7 @@
 
 namespace janus::detail {
 
-bool RemoteCall::answer(std::string_view bytes, ReferenceTable& table)
+bool RemoteCall::reply(std::string_view bytes, ReferenceTable& table)
 {
     ValueReader reader(bytes, table);
     reader.read_calls();

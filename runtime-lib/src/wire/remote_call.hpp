@@ -48,9 +48,9 @@ public:
     // Nobody waits for the answer any more.
     bool is_abandoned() const noexcept { return slot_->is_abandoned(); }
 
-    // Gives the caller what `send_answer` got on the other node. False if the bytes are no such
+    // Gives the caller what `send_reply` got on the other node. False if the bytes are no such
     // answer: the caller then gets `NoReply`.
-    bool answer(std::string_view bytes, ReferenceTable& table);
+    bool reply(std::string_view bytes, ReferenceTable& table);
     // For instance because the other node is lost.
     void fail(AskError error) { slot_->operations->fail(*slot_, std::move(error)); }
 

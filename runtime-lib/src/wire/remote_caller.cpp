@@ -22,7 +22,7 @@ EncodedReply encode_error(AskError const& error, ReferenceTable& table)
 EncodedReply encode_reply(ReplySlot const& slot, ReplyWireType const& type, ReferenceTable& table)
 {
     AskError const* error = nullptr;
-    void const* const value = type.look(slot, error);
+    void const* const value = type.inspect(slot, error);
     if (value == nullptr) {
         return encode_error(*error, table);
     }
@@ -46,7 +46,7 @@ public:
 
     void answered() noexcept override
     {
-        table_.send_answer(call_, encode_reply(slot_, type_, table_));
+        table_.send_reply(call_, encode_reply(slot_, type_, table_));
         table_.open_callers.fetch_sub(1, std::memory_order_relaxed);
         drop_owner(slot_);
         delete this;
@@ -71,7 +71,7 @@ ReplySlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type, Ref
 
 void send_error(std::uint64_t call, AskError const& error, ReferenceTable& table)
 {
-    table.send_answer(call, encode_error(error, table));
+    table.send_reply(call, encode_error(error, table));
 }
 
 } // namespace janus::detail

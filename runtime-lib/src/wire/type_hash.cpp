@@ -88,18 +88,18 @@ private:
             }
             break;
         case WireForm::reply:
-            walk_reply(*type.answer);
+            walk_reply(*type.reply);
             break;
         default:
             break;
         }
     }
 
-    void walk_reply(ReplyWireType const& answer)
+    void walk_reply(ReplyWireType const& reply)
     {
-        if (answer.begin != nullptr) {
-            ReplySlot* const slot = answer.create();
-            element(answer.begin(*slot), *answer.content);
+        if (reply.begin != nullptr) {
+            ReplySlot* const slot = reply.create();
+            element(reply.begin(*slot), *reply.content);
             drop_owner(*slot);
         }
     }

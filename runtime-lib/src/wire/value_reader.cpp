@@ -226,7 +226,7 @@ void ValueReader::read_number(WireKind kind, u128 number, void* value, WireType 
     std::int64_t count = 0;
     switch (type.form) {
     case WireForm::reply:
-        return read_reply(number, value, *type.answer);
+        return read_reply(number, value, *type.reply);
     case WireForm::duration:
         store_number<std::int64_t>(&count, kind, number);
         *static_cast<Duration*>(value) = Duration::from_nanoseconds(count);
@@ -444,17 +444,17 @@ ReplySlot* ValueReader::open_call(std::size_t place, ReplyWireType const& type)
 }
 
 // Calls count from 1; 0 answers nobody.
-void ValueReader::read_reply(u128 number, void* value, ReplyWireType const& answer)
+void ValueReader::read_reply(u128 number, void* value, ReplyWireType const& reply)
 {
     if (number == 0) {
         return;
     }
     ReplySlot* const slot =
-        number > calls_.size() ? nullptr : open_call(static_cast<std::size_t>(number) - 1, answer);
+        number > calls_.size() ? nullptr : open_call(static_cast<std::size_t>(number) - 1, reply);
     if (slot == nullptr) {
         return fail("is a reply to nobody");
     }
-    answer.put(value, slot);
+    reply.put(value, slot);
 }
 
 } // namespace janus::detail

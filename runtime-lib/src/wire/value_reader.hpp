@@ -73,7 +73,7 @@ private:
     void read_sum(std::string_view body, void* value, WireType const& type);
     void read_pid(Pid& pid);
     void read_actor(std::string_view body, void* value, WireType const& type);
-    void read_reply(u128 number, void* value, ReplyWireType const& answer);
+    void read_reply(u128 number, void* value, ReplyWireType const& reply);
     // Runs `read` on the fields in `bytes`.
     template <class Read> void read_record(std::string_view bytes, Read read);
 

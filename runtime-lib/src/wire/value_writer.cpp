@@ -69,13 +69,13 @@ bool ValueWriter::element(void* value, WireType const& type)
         return false;
     }
     bool const in_sequence = std::exchange(in_sequence_, false);
-    bool const tells_kind = in_sequence && type.kind == WireKind::mixed;
+    bool const writes_kind = in_sequence && type.kind == WireKind::mixed;
     std::size_t const at = bytes_.size();
-    if (tells_kind) {
+    if (writes_kind) {
         bytes_ += '\0';
     }
     WireKind const kind = write_value(value, type);
-    if (tells_kind) {
+    if (writes_kind) {
         bytes_[at] = static_cast<char>(kind);
     }
     element_kind_ = kind;
@@ -119,7 +119,7 @@ WireKind ValueWriter::write_value(void const* value, WireType const& type)
         }
         return element_kind_;
     case WireForm::reply:
-        write_reply(value, *type.answer);
+        write_reply(value, *type.reply);
         return type.kind;
     default:
         break;
@@ -151,14 +151,14 @@ WireKind ValueWriter::write_option(void const* value, WireType const& type)
     if (type.count(value) == 0) {
         return WireKind::null;
     }
-    bool const tells_kind = type.element->kind == WireKind::mixed;
+    bool const writes_kind = type.element->kind == WireKind::mixed;
     std::size_t const at = bytes_.size();
-    if (tells_kind) {
+    if (writes_kind) {
         bytes_ += '\0';
     }
     in_sequence_ = false;
     type.show(value, *this);
-    if (!tells_kind) {
+    if (!writes_kind) {
         return element_kind_;
     }
     bytes_[at] = static_cast<char>(element_kind_);
@@ -216,10 +216,10 @@ void ValueWriter::write_pid(Pid pid)
 }
 
 // The number of the call in the message, from 1 on; 0 answers nobody.
-void ValueWriter::write_reply(void const* value, ReplyWireType const& answer)
+void ValueWriter::write_reply(void const* value, ReplyWireType const& reply)
 {
-    ReplySlot* const slot = answer.slot_of(value);
-    append_varint(bytes_, slot == nullptr ? 0 : add_call(*slot, answer) + 1);
+    ReplySlot* const slot = reply.slot_of(value);
+    append_varint(bytes_, slot == nullptr ? 0 : add_call(*slot, reply) + 1);
 }
 
 std::size_t ValueWriter::add_call(ReplySlot& slot, ReplyWireType const& type)

@@ -48,7 +48,7 @@ private:
     void write_body(void const* value, WireType const& type);
     void write_text(std::string_view text);
     WireKind write_option(void const* value, WireType const& type);
-    void write_reply(void const* value, ReplyWireType const& answer);
+    void write_reply(void const* value, ReplyWireType const& reply);
     void write_pid(Pid pid);
     void write_actor(Address actor);
 

@@ -39,7 +39,7 @@ public:
         sim.pass(janus::seconds(1));
     }
     // To the next one who dials.
-    void answer(std::string const& bytes)
+    void reply(std::string const& bytes)
     {
         net_->listen("nowhere", [this, bytes](std::unique_ptr<Stream> made) {
             if (stream_ == nullptr) {
@@ -82,9 +82,9 @@ private:
         reader_.add(piece);
         while (auto const frame = reader_.next()) {
             heard.push_back(frame->kind);
-            if (auto const answer = frame->as<ReplyFrame>()) {
-                if (auto const call = table.calls.extract(answer->call)) {
-                    call.mapped().answer(answer->content.view(), table);
+            if (auto const reply = frame->as<ReplyFrame>()) {
+                if (auto const call = table.calls.extract(reply->call)) {
+                    call.mapped().reply(reply->content.view(), table);
                 }
             }
         }
@@ -219,7 +219,7 @@ TEST_CASE("nodes talk if they have a wire version in common, whoever dials", "[w
     newer.probes = way == it_probes;
     Impostor other;
     if (way == we_dial) {
-        other.answer(to_frame(newer));
+        other.reply(to_frame(newer));
     } else {
         other.say(to_frame(newer) + (newer.probes ? to_frame(ProbeFrame{}) : ""));
     }

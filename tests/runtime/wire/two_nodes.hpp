@@ -79,10 +79,10 @@ public:
         imported[name.number] = name;
         return Address{&gate, 0, name.number};
     }
-    void send_answer(std::uint64_t call, EncodedReply answer) noexcept override
+    void send_reply(std::uint64_t call, EncodedReply reply) noexcept override
     {
         ++answered[call];
-        keep(std::move(answer.calls));
+        keep(std::move(reply.calls));
         if (other == nullptr) {
             return;
         }
@@ -90,7 +90,7 @@ public:
         if (waiting != other->calls.end()) {
             RemoteCall caller = std::move(waiting->second);
             other->calls.erase(waiting);
-            caller.answer(answer.bytes, *other);
+            caller.reply(reply.bytes, *other);
         }
     }
     std::int64_t elapsed_milliseconds() noexcept override { return now; }

@@ -77,8 +77,8 @@ void Checks::supervisor_event(Cell& cell, TraceEvent const& event)
             supervisors_.erase(model);
         }
     } catch (Difference const& difference) {
-        verdict_.note("a supervisor breaks its rules: " + std::string(difference.what()) + " at" +
-                      to_line(event));
+        verdict_.record_violation("a supervisor breaks its rules: " +
+                                  std::string(difference.what()) + " at" + to_line(event));
         supervisors_.erase(model);
     }
 }

@@ -9,7 +9,8 @@ void CommitCheck::mark(GrainActivation& grain, std::shared_ptr<Writes> const& wr
 {
     grain.effects()->hold_reply(*new AfterCommit([this, writes, needed = writes->begun] {
         if (writes->stored < needed) {
-            verdict_.note(writes->grain + " has let something out before its state was stored");
+            verdict_.record_violation(writes->grain +
+                                      " has let something out before its state was stored");
         }
     }));
 }

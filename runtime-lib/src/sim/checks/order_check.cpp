@@ -56,7 +56,7 @@ std::optional<std::int64_t> OrderCheck::arrives(Crossing const& message)
     auto const found =
         std::ranges::find(sent, std::hash<std::string_view>()(message.bytes), &UnderWay::hash);
     if (found == sent.end()) {
-        verdict_.note(text_of(message.envelope) + " has arrived twice or out of order");
+        verdict_.record_violation(text_of(message.envelope) + " has arrived twice or out of order");
         return {};
     }
     UnderWay const arrived = *found;
@@ -76,7 +76,8 @@ void OrderCheck::takes(Cell& cell, Envelope const& envelope)
     NodeId const here = cell.runtime->nodes->home_of({});
     auto const [last_taken, serial] = stamp_of(envelope, here, receiver_name(receiver, here));
     if (last_taken != nullptr && std::exchange(*last_taken, serial) >= serial) {
-        verdict_.note(text_of(envelope) + " was overtaken by a later message of its node");
+        verdict_.record_violation(text_of(envelope) +
+                                  " was overtaken by a later message of its node");
     }
 }
 

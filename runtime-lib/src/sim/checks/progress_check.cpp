@@ -33,7 +33,7 @@ void ProgressCheck::reminds(GrainActivation const& grain, std::int64_t due)
 {
     reminders_.erase(row_of(grain));
     if (verdict_.clock.wall_nanoseconds() / 1'000'000 < due) {
-        verdict_.note("a reminder of " + grain.text() + " has come early");
+        verdict_.record_violation("a reminder of " + grain.text() + " has come early");
     }
 }
 
@@ -71,13 +71,13 @@ void ProgressCheck::follow(Waits& waits, Grains const& waiting, std::set<StoreKe
     for (auto const& [grain, text] : waiting) {
         std::int64_t const since = waits.try_emplace(grain, verdict_.now()).first->second;
         if (verdict_.calm_time(since, verdict_.now()) > limit) {
-            verdict_.note(text + complaint);
+            verdict_.record_violation(text + complaint);
         }
     }
 }
 
-void ProgressCheck::look(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
-                         MembershipView const& membership)
+void ProgressCheck::check(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
+                          MembershipView const& membership)
 {
     Grains awaited;
     std::set<StoreKey> busy;

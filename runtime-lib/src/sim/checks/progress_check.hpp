@@ -21,8 +21,8 @@ public:
     void ends_wait_of_message(GrainActivation const& grain);
     void reminds(GrainActivation const& grain, std::int64_t due);
     // About every second, between turns.
-    void look(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
-              MembershipView const& membership);
+    void check(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
+               MembershipView const& membership);
 
 private:
     using Grains = std::map<StoreKey, std::string>; // and how people write them

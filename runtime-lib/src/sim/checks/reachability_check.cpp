@@ -44,7 +44,7 @@ void check_reachability(std::span<Runtime* const> nodes, std::map<StoreKey, Stor
     };
     if (!executor.run_until(all_have_replied, &open,
                             verdict.clock.boot_nanoseconds() + seconds(30).nanoseconds())) {
-        verdict.note("after healing, " + open.back().grain + " does not answer");
+        verdict.record_violation("after healing, " + open.back().grain + " does not answer");
     }
 }
 

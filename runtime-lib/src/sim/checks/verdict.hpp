@@ -15,7 +15,7 @@ public:
     explicit Verdict(ManualClock& its_clock) : clock(its_clock) {}
 
     // An empty one is none.
-    void note(std::string violation)
+    void record_violation(std::string violation)
     {
         if (violation_.empty()) {
             violation_ = std::move(violation);

@@ -71,8 +71,8 @@ struct WireType {
     void (*make)(void* value, std::size_t index, PartVisitor& visitor) = nullptr;
     std::span<std::uint32_t const> cases = {}; // the tags of a sum's cases
     WireType const* element = nullptr;
-    Protocols (*protocols)() = nullptr;    // that an actor is known to take
-    ReplyWireType const* answer = nullptr; // that a reply wants
+    Protocols (*protocols)() = nullptr;   // that an actor is known to take
+    ReplyWireType const* reply = nullptr; // that a reply wants
 };
 
 template <class T> constexpr WireType describe_wire_type();
@@ -115,7 +115,7 @@ struct ReplyWireType {
     // Begins an answer with a default value, whose place it gives.
     void* (*begin)(ReplySlot& slot);
     // Of an answered slot: the value, or null and the error.
-    void const* (*look)(ReplySlot const& slot, AskError const*& error);
+    void const* (*inspect)(ReplySlot const& slot, AskError const*& error);
     // Of a `Reply`: its slot or null; another reply in its place, which takes over a sending copy.
     ReplySlot* (*slot_of)(void const* reply);
     void (*put)(void* reply, ReplySlot* slot);
@@ -156,12 +156,12 @@ template <class T> void put_reply(void* reply, ReplySlot* slot)
 template <class T> constexpr ReplyWireType describe_reply_type()
 {
     using Value = typename Result<T>::value_type;
-    ReplyWireType answer{&wire_type<Value>, &create_reply_slot<T>, nullptr,
-                         &inspect_reply<T>, &slot_of_reply<T>,     &put_reply<T>};
+    ReplyWireType reply{&wire_type<Value>, &create_reply_slot<T>, nullptr,
+                        &inspect_reply<T>, &slot_of_reply<T>,     &put_reply<T>};
     if constexpr (HasDefault<Value>) {
-        answer.begin = &begin_reply_value<T>;
+        reply.begin = &begin_reply_value<T>;
     }
-    return answer;
+    return reply;
 }
 
 template <class T> inline constexpr ReplyWireType reply_wire_type = describe_reply_type<T>();
@@ -390,7 +390,7 @@ template <class T> constexpr WireType describe_wire_type()
         type.protocols = &ProtocolsOf<typename T::message>::list;
     } else if constexpr (form == Form::reply) {
         type.kind = WireKind::unsigned_number;
-        type.answer = &reply_wire_type<typename T::value_type>;
+        type.reply = &reply_wire_type<typename T::value_type>;
     } else if constexpr (form != Form::none) {
         type.kind = static_kind<T>();
     }
