@@ -1,5 +1,7 @@
 // The commands of `janusc cluster` that change the roster. Nodes read it once a second.
 
+#include <fmt/format.h>
+
 #include "cluster_view.hpp"
 #include "seams/real_world.hpp"
 #include "seams/threads.hpp"
@@ -43,15 +45,15 @@ int migrate_grain(Command const& command)
     detail::Member target;
     change_membership(command, [&](ClusterView& view) {
         if (target = view.named(command.words.back()); target.revision_of(type) == 0) {
-            throw Problem("node '" + command.words.back() + "' does not offer what " + type +
-                          " requires");
+            throw Problem(fmt::format("node '{}' does not offer what {} requires",
+                                      command.words.back(), type));
         }
         view.membership.settings.move = {view.membership.view, String(type), Bytes(key.key),
                                          target.id};
     });
     return wait_for(
         10, [&] { return command.store.read(key).owner == target.id; },
-        "the grain has not moved: it is busy, or not all of its state is stored");
+        "the grain was not migrated: it is busy, or not all of its state is stored");
 }
 
 int drain_node(Command const& command)
@@ -71,8 +73,9 @@ int evict_node(Command const& command)
     return change_membership(command, [&](ClusterView& view) {
         detail::NodeId const id = view.named(command.words[0]).id;
         if (!view.is_silent(id)) {
-            throw Problem("node '" + command.words[0] +
-                          "' still beats; `drain` it, or end its process first");
+            throw Problem(fmt::format(
+                "node '{}' still sends heartbeats; `drain` it, or end its process first",
+                command.words[0]));
         }
         view.membership.remove(id, detail::Member::dead, "operator",
                                detail::RealClock().wall_nanoseconds() / 1'000'000);

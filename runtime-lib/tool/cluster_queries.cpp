@@ -70,27 +70,29 @@ std::vector<std::string> problems_of(ClusterView const& view)
 {
     std::vector<std::string> found;
     for (std::string const& name : kept_out(view.membership)) {
-        found.push_back("node '" + name + "' could not join. Check its --tls and --advertise");
+        found.push_back(
+            fmt::format("node '{}' could not join. Check its --tls and --advertise", name));
     }
     for (detail::Member const& member : view.living) {
-        std::string const node = "node '" + member.name.to_std() + "' ";
+        std::string_view const name = member.name.view();
         if (view.is_silent(member.id)) {
-            found.push_back(node + "does not beat. If it is gone for sure, `janusc cluster evict` "
-                                   "spares the others their wait");
+            found.push_back(
+                fmt::format("node '{}' sends no heartbeats. If you are sure that it is gone, run "
+                            "`janusc cluster evict` so that the others need not wait",
+                            name));
             continue;
         }
         for (detail::NodeId const id : view.report(member.id).unreachable) {
             if (detail::Member const* const other = view.membership.find(id);
                 other && other->is_live()) {
-                found.push_back(
-                    node + "has no promise from '" + other->name.to_std() + "' at " +
-                    other->address.to_std() +
-                    ". Check the network between them both ways, --tls and --advertise");
+                found.push_back(fmt::format("node '{}' has no lease grant from '{}' at {}. Check "
+                                            "--tls, --advertise and the network in both directions",
+                                            name, other->name.view(), other->address.view()));
             }
         }
     }
     if (view.living.empty()) {
-        found.emplace_back("no node runs");
+        found.emplace_back("no node is running");
     }
     if (!view.table.warning.empty()) {
         found.push_back(view.table.warning);
@@ -107,12 +109,13 @@ int show_status(Command const& command)
     for (detail::Member const& member : view.living) {
         grains += view.report(member.id).load();
     }
-    return print_rows(command,
-                      {json::object{{"cluster", view.membership.settings.name.to_std()},
-                                    {"nodes", view.membership.count(detail::Member::active)},
-                                    {"grains", grains},
-                                    {"frozen", view.membership.settings.is_rebalancing_paused},
-                                    {"problems", problems_of(view).size()}}});
+    return print_rows(
+        command,
+        {json::object{{"cluster", view.membership.settings.name.to_std()},
+                      {"nodes", view.membership.count(detail::Member::active)},
+                      {"grains", grains},
+                      {"rebalancing_paused", view.membership.settings.is_rebalancing_paused},
+                      {"problems", problems_of(view).size()}}});
 }
 
 int show_nodes(Command const& command)

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <set>
 
+#include <fmt/format.h>
+
 #include "commands.hpp"
 #include "membership/membership_view.hpp"
 
@@ -16,7 +18,7 @@ struct ClusterView {
         if (!found || found->view == 0) {
             throw Problem(
                 found ? "no cluster has used this store; start a program with --cluster NAME"
-                      : "the table of members is damaged, or of a newer Janus");
+                      : "the membership table is damaged, or was written by a newer Janus");
         }
         membership = *std::move(found);
         std::ranges::copy_if(membership.members, std::back_inserter(living),
@@ -39,14 +41,15 @@ struct ClusterView {
     detail::Member const& named(std::string const& name) const
     {
         if (membership.named(name) == nullptr) {
-            throw Problem("there is no node '" + name + "'; `janusc cluster nodes` lists them");
+            throw Problem(
+                fmt::format("there is no node '{}'; `janusc cluster nodes` lists the nodes", name));
         }
         return *membership.named(name);
     }
     void check_type(std::string const& type) const
     {
         if (living.empty()) {
-            throw Problem("no node runs");
+            throw Problem("no node is running");
         }
         std::set<std::string> known;
         for (detail::Member const& member : living) {
@@ -55,8 +58,9 @@ struct ClusterView {
             }
         }
         if (!known.contains(type)) {
-            throw Problem("no node hosts grains of the type '" + type + "', only " +
-                          text_of(json::value_from(known)));
+            throw Problem(
+                fmt::format("no node hosts grains of the type '{}'; the known types are {}", type,
+                            text_of(json::value_from(known))));
         }
     }
 

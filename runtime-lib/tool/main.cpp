@@ -62,11 +62,12 @@ constexpr Action actions[] = {
     {"where TYPE KEY...", 1, SIZE_MAX, &show_host, "cluster"},
     {"events", 0, 0, &show_events, "cluster"},
     {"doctor", 0, 0, &diagnose, "cluster"},
+    {"migrate TYPE KEY... NODE", 2, SIZE_MAX, &migrate_grain, "cluster"},
     {"move TYPE KEY... NODE", 2, SIZE_MAX, &migrate_grain, "cluster"},
     {"drain NODE", 1, 1, &drain_node, "cluster"},
     {"evict NODE", 1, 1, &evict_node, "cluster"},
-    {"freeze", 0, 0, &pause_rebalancing, "cluster"},
-    {"unfreeze", 0, 0, &resume_rebalancing, "cluster"},
+    {"pause-rebalancing", 0, 0, &pause_rebalancing, "cluster"},
+    {"resume-rebalancing", 0, 0, &resume_rebalancing, "cluster"},
 };
 
 int run(std::span<std::string const> words)

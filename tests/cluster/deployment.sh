@@ -54,7 +54,7 @@ diff series_at_start <(series) || give_up "a series did not exist from the start
 diff <(sed -n 's/^| `\(janus_[a-z_]*\).*/\1/p' "$root/docs/guides/operating.md" | sort) \
     <(curl -fs "$admin/metrics" | awk '$2 == "HELP" { print $3 }' | sort) ||
     give_up "the manual and the node name different metrics"
-expect 'janus_migrations_total{reason="requested",outcome="moved"} 1' curl -fs "$admin/metrics"
+expect 'janus_migrations_total{reason="requested",outcome="migrated"} 1' curl -fs "$admin/metrics"
 
 kill "${process[b]}"
 await prints "503 Service Unavailable" curl -is "$admin/readyz"

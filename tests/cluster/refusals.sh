@@ -10,7 +10,7 @@ refused "Write postgresql://" shop --store mysql://db/shop
 refused "is not a valid address" shop --listen 7470
 refused "could act as a node" shop --listen 0.0.0.0:0
 refused "contradicts --tls" shop --tls x --insecure
-refused "no duration (like 500ms or 30s) (from JANUS_DRAIN)" env JANUS_DRAIN=soon shop
+refused "for example, 500ms or 30s (from JANUS_DRAIN)" env JANUS_DRAIN=soon shop
 echo 'clutser = "shop"' >wrong.toml
 refused "wrong.toml:1: 'clutser' is not an option" shop --config wrong.toml
 refused "is not a valid address" shop --advertise nowhere
@@ -24,10 +24,10 @@ join_node a shop --serve
 address=$(sed -n 's/.* is up at //p' a.log)
 refused "cannot listen on '$address'" shop --listen "$address"
 has_said said "for --listen" || give_up "the option is not named"
-refused "it has a node 'a'" shop --node a
+refused "it already has a node named 'a'" shop --node a
 refused "--store-grace-period 120000ms" shop --store-grace-period 1m
 refused "is used by the cluster 'shop'" shop --cluster other --tls other
-refused "still beats" janusc cluster evict a
+refused "still sends heartbeats" janusc cluster evict a
 refused "there is no node 'b'" janusc cluster drain b
 
 echo "hello there" >"/dev/tcp/${address/://}"
@@ -55,8 +55,8 @@ expect "without --cluster" janusc cluster where main.Cart bob
 shop <<<"add bob nuts" >said.log 2>&1
 has_said said "process ${process[stray]} uses the store without --cluster" || give_up "no reason"
 kill_nodes
-expect "was that of the cluster 'shop'" shop --cluster other --tls other
-refused "no node runs" janusc cluster where main.Cart bob
+expect "belonged to the cluster 'shop'" shop --cluster other --tls other
+refused "no node is running" janusc cluster where main.Cart bob
 
 server start
 export JANUS_STORE="postgresql:///postgres?user=janus&host=$work" JANUS_LISTEN=127.0.0.1:0
@@ -71,12 +71,12 @@ await has_said a "the store has lost its last writes"
 expect "b>" shop --node b
 # A whole cluster that was killed leaves no proof there.
 end_node a KILL
-await prints "node 'a' does not beat" janusc cluster doctor
+await prints "node 'a' sends no heartbeats" janusc cluster doctor
 start_node a shop --serve
 await has_said a "still runs, for up to 120 s. .* evict a"
 # It listens to signals before it joins; else one just after that would end it without a drain.
 kill "${process[a]}"
-await has_said a "told to end before it had joined"
+await has_said a "was stopped before it had joined"
 start_node a shop --serve
 janusc cluster evict a
 await has_said a "this node 'a' is up"

@@ -22,7 +22,7 @@ for version in new old; do
         join_node $node program $version --serve --offers abacus
     done
 done
-refused "does not offer" janusc cluster move counters.Counter 1 caller
+refused "does not offer" janusc cluster migrate counters.Counter 1 caller
 has_said caller "down c shutdown" || give_up "the watcher was not told"
 echo 1<>keyboard
 end_node caller 0

@@ -79,7 +79,7 @@ run test sums.jan --filter actors -- --workers 1 -- one two
 expect_code 0
 expect_output 'counted with ["one", "two"]
 ok    actors answer
-1 passed, 0 failed, 1 left out'
+1 passed, 0 failed, 1 filtered out'
 
 # Outside of test mode the blocks are not there.
 run run sums.jan
@@ -135,7 +135,7 @@ test "a function of C++" do
 end
 TEXT
 run test --sim --seeds 3 foreign.jan
-expect_code 2 'cannot be simulated: not marked `@simulable` are std::cbrt'
+expect_code 2 'cannot be simulated: these functions are not marked `@simulable`: std::cbrt'
 sed 's/^extern/@simulable extern/' foreign.jan >simulable.jan
 # Numbers are decimal, whatever CLI11 would make of them.
 run test --sim --seed 010 simulable.jan
@@ -149,6 +149,6 @@ done
 run test --sim --seeds 3 --faults all simulable.jan
 expect_code 0
 run test --sim --faults sleepy simulable.jan
-expect_code 2 "'sleepy' is no kind of fault (all, none, or some of yield,wake,late,sleep,store"
+expect_code 2 "'sleepy' is not a kind of fault; write all, none, or some of yield,wake,late"
 
 finish

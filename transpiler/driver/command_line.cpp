@@ -271,7 +271,7 @@ void add_simulation_options(CLI::App& command, CommandLine& line)
     pass_on("--nodes", "COUNT", "The number of nodes (default: 1); the first runs the program");
     pass_on("--seed", "SEED", "Run only this seed, and show the program's output");
     pass_on("--faults", "KINDS",
-            "all, none, or some of yield,wake,late,sleep,store,refuse,net,crash,freeze (none)");
+            "Faults to inject: all, none, or a list such as net,crash,migrate (none)");
 }
 
 void add_test(CLI::App& app, CommandLine& line, OptionWords& words)

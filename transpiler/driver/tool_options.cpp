@@ -60,20 +60,22 @@ void add_state(CLI::App& app, CommandLine& line, std::string& format)
 void add_cluster(CLI::App& app, CommandLine& line, std::string& format)
 {
     CLI::App& command =
-        add_tool(app, "cluster", "Look at the nodes of a cluster, move grains, drain nodes",
-                 {"status", "nodes", "grains", "where", "events", "doctor", "move", "drain",
-                  "evict", "freeze", "unfreeze"},
+        add_tool(app, "cluster", "Inspect a cluster, migrate grains and drain nodes",
+                 {"status", "nodes", "grains", "where", "events", "doctor", "migrate", "move",
+                  "drain", "evict", "pause-rebalancing", "resume-rebalancing"},
                  line, format);
     add_store(command, line);
-    command.footer("  status, nodes, grains [TYPE]  as of their last heartbeats\n"
-                   "  where TYPE KEY...             the node of a grain\n"
-                   "  events                        who joined, left and died\n"
-                   "  doctor                        silent nodes, bad links, unsafe standbys\n"
-                   "  move TYPE KEY... NODE         as cluster.migrate\n"
-                   "  drain NODE                    as SIGTERM: its grains move, then it ends\n"
-                   "  evict NODE                    declares a node dead that you know is gone\n"
-                   "  freeze, unfreeze              whether grains move to fill a new node\n\n"
-                   "Exit codes: 0 fine, 1 doctor has found something, 2 it could not be done.");
+    command.footer(
+        "  status, nodes, grains [TYPE]  show the state at the last heartbeats\n"
+        "  where TYPE KEY...             show the node that hosts a grain\n"
+        "  events                        list the nodes that joined, left and died\n"
+        "  doctor                        find silent nodes, bad links and unsafe standbys\n"
+        "  migrate TYPE KEY... NODE      migrate a grain to NODE (alias: move)\n"
+        "  drain NODE                    migrate a node's grains away, then stop it\n"
+        "  evict NODE                    declare a node dead that you know is gone\n"
+        "  pause-rebalancing             stop migrating grains to even out the load\n"
+        "  resume-rebalancing            start rebalancing again\n\n"
+        "Exit codes: 0 success, 1 doctor found a problem, 2 the command failed.");
 }
 
 void add_cert(CLI::App& app, CommandLine& line)

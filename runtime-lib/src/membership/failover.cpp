@@ -1,6 +1,8 @@
 // A member whose store has gone on to a standby. It writes back what that lacks, and says so with
 // its beats; grains change their owners again when all members have.
 
+#include <fmt/format.h>
+
 #include "membership/membership.hpp"
 
 namespace janus::detail {
@@ -47,9 +49,9 @@ void Membership::recovered(std::uint64_t timeline, RecoveringStore::Recovery con
     is_recovering_ = false;
     if (recovery.restored != 0) {
         peers_.runtime().metrics.store_rollbacks.increment();
-        log_once(LogLevel::warning,
-                 "a standby has taken over that lacked the last writes; states written back: " +
-                     std::to_string(recovery.restored));
+        log_once(LogLevel::warning, fmt::format("the store failed over to a standby that lacked "
+                                                "the last writes; states written back: {}",
+                                                recovery.restored));
     }
     if (!recovery.is_whole && listed_ != Probes::never) {
         rejoin_after_loss();

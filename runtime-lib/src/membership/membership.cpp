@@ -156,12 +156,12 @@ void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t 
     std::optional<MembershipView> found =
         result.document == document_ ? stored_ : MembershipView::read(result.document);
     if (!found) {
-        listener_.cannot_join("its table of members is damaged, or was written by a newer Janus\n"
-                              "Build the program with the Janus of the other nodes.");
-        result.failure = "the table of members cannot be read";
+        listener_.cannot_join("its membership table is damaged, or was written by a newer Janus\n"
+                              "Build the program with the same Janus version as the other nodes.");
+        result.failure = "the membership table cannot be read";
     }
     if (std::exchange(has_failed_, !result.failure.empty()) && !has_failed_) {
-        log_once(LogLevel::warning, "the store answers again");
+        log_once(LogLevel::warning, "the store is reachable again");
     }
     if (has_failed_) {
         peers_.runtime().metrics.store_errors.increment("members");

@@ -95,7 +95,7 @@ void Membership::apply_to_join(MembershipView& next)
     }
     if (!next.settings.name.is_empty() && next.settings.name.view() != peers_.cluster()) {
         log_once(LogLevel::warning,
-                 fmt::format("this store was that of the cluster '{}'; now it is '{}'",
+                 fmt::format("this store belonged to the cluster '{}'; now it belongs to '{}'",
                              next.settings.name.view(), peers_.cluster()));
     }
     next.settings.name = String(peers_.cluster());
@@ -113,19 +113,22 @@ bool Membership::can_join(MembershipView const& membership)
         if (!member.is_live()) {
             continue;
         } else if (membership.settings.name.view() != peers_.cluster()) {
-            why = "its store is used by the cluster '" + membership.settings.name.to_std() +
-                  "'\nCheck --cluster, or give each cluster a store of its own.";
+            why = fmt::format("its store is used by the cluster '{}'\n"
+                              "Check --cluster, or give each cluster a store of its own.",
+                              membership.settings.name.view());
         } else if (membership.settings.grace_period != settings_.grace_period) {
-            why =
-                fmt::format("its members have --store-grace-period {}ms\nGive this node the same.",
-                            membership.settings.grace_period);
+            why = fmt::format("its members have --store-grace-period {}ms\n"
+                              "Use the same value on this node.",
+                              membership.settings.grace_period);
         } else if (membership.count(Member::active) >= MembershipView::max_members) {
-            why = "it has 64 members, and more are not possible\nDrain one first.";
+            why = "it already has the maximum of 64 members\nDrain a node first.";
         } else if (!settings_.numbers_its_name && member.name == settings_.self.name) {
-            why = "it has a node '" + member.name.to_std() + "'\nChoose another name with --node.";
+            why = fmt::format("it already has a node named '{}'\nChoose another name with --node.",
+                              member.name.view());
         } else if (member.address == settings_.self.address) {
-            why = "node '" + member.name.to_std() + "' has the address " + member.address.to_std() +
-                  "\nSay with --advertise where this one is reached.";
+            why = fmt::format("node '{}' already has the address {}\n"
+                              "Set --advertise to the address of this node.",
+                              member.name.view(), member.address.view());
         } else {
             continue;
         }
@@ -134,8 +137,8 @@ bool Membership::can_join(MembershipView const& membership)
         } else if (fits) {
             log_once(
                 LogLevel::info,
-                fmt::format("waiting to see whether node '{0}' still runs, for up to {1} s. If it "
-                            "is gone for sure: janusc cluster evict {0}",
+                fmt::format("waiting to see whether node '{0}' still runs, for up to {1} s. If you "
+                            "are sure that it is gone, run: janusc cluster evict {0}",
                             member.name.view(), membership.settings.grace_period / 1'000));
         }
         fits = false;
@@ -154,11 +157,11 @@ void Membership::finish_joining(MembershipView& next)
             names += fmt::format(" '{}' at {}", next.find(id)->name.view(),
                                  next.find(id)->address.view());
         }
-        log_once(LogLevel::warning,
-                 fmt::format(
-                     "cannot join yet: no contact both ways between {} and{}. Check --advertise, "
-                     "--tls and firewalls; for a node that is gone, `janusc cluster evict`",
-                     settings_.self.address.view(), names.empty() ? " the others" : names));
+        log_once(
+            LogLevel::warning,
+            fmt::format("cannot join yet: no two-way contact between {} and{}. Check --advertise, "
+                        "--tls and firewalls; if a node is gone, run `janusc cluster evict`",
+                        settings_.self.address.view(), names.empty() ? " the others" : names));
         next_attempt_ =
             now() + 5'000 + static_cast<std::int64_t>(peers_.runtime().random().next() % 10'000);
         next.remove(self_, Member::left, "unconfirmed", wall_time());

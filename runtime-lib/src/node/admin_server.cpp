@@ -112,7 +112,7 @@ private:
     {
         std::optional<HttpResponse> response = resource_at(request.path);
         if (!response) {
-            return plain_response(404, "this port has only /livez, /readyz and /metrics");
+            return plain_response(404, "this port serves only /livez, /readyz and /metrics");
         }
         if (request.method == "GET" || request.method == "HEAD") {
             return *response;
@@ -120,7 +120,7 @@ private:
         // OPTIONS keeps the status of GET, because it is the default method of HAProxy's checks.
         HttpResponse const other = request.method == "OPTIONS"
                                        ? HttpResponse{response->status, {}, {}}
-                                       : plain_response(405, "this port can only be read");
+                                       : plain_response(405, "this port is read-only");
         return other.with_header("allow", admin_methods);
     }
 

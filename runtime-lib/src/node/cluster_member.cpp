@@ -19,8 +19,8 @@ std::set<std::string> verified_offers(List<String> const& said)
     std::set<std::string> offers = found.value_or(std::set<std::string>{});
     for (String const& offer : said) {
         if (offers.insert(offer.to_std()).second && found && (offer == "ssd" || offer == "gpu")) {
-            throw ClusterError("this machine has no " + offer.to_std() +
-                               "\nLeave it out of --offers.");
+            throw ClusterError(
+                fmt::format("this machine has no {}\nRemove it from --offers.", offer.view()));
         }
     }
     return offers;
@@ -60,11 +60,11 @@ Member ClusterMember::describe_self()
     std::set<std::string> offers;
     if (tcp_ != nullptr) {
         if (!is_loopback(bound) && tls_ == nullptr && !given.insecure) {
-            throw ClusterError(
-                "anybody who reaches " + bound +
-                " could act as a node\n"
-                "Give --tls FOLDER (see `janusc cert`), --listen 127.0.0.1:0 for one "
-                "machine, or --insecure.");
+            throw ClusterError(fmt::format(
+                "anyone who can reach {} could act as a node\n"
+                "Use --tls FOLDER (see `janusc cert`), --listen 127.0.0.1:0 for a single "
+                "machine, or --insecure.",
+                bound));
         }
         std::string const network = platform::network_identity();
         self.socket = String(network.empty() ? "" : network + ' ' + bound);
@@ -102,11 +102,12 @@ void ClusterMember::wait_until_joined()
     while (!runtime_.block_until([this] { return lease_.is_held(); },
                                  runtime_.elapsed_milliseconds() + 2)) {
         if (is_ending_ && !placement_.membership()->is_active(lease_.holder())) {
-            throw ClusterError("told to end before it had joined the cluster");
+            throw ClusterError("the node was stopped before it had joined the cluster");
         }
         LockGuard const guard(lock_);
         if (!refusal_.empty()) {
-            throw ClusterError("cannot join the cluster '" + peers_.cluster() + "': " + refusal_);
+            throw ClusterError(
+                fmt::format("cannot join the cluster '{}': {}", peers_.cluster(), refusal_));
         }
     }
     platform::notify_service_manager("READY=1");
@@ -116,7 +117,7 @@ void ClusterMember::cannot_join(std::string const& why)
 {
     LockGuard const guard(lock_);
     if (std::exchange(refusal_, why) != why && !name_.is_empty()) {
-        runtime_.log().write(LogLevel::error, "cluster: cannot join again: " + why);
+        runtime_.log().write(LogLevel::error, fmt::format("cluster: cannot rejoin: {}", why));
     }
 }
 
@@ -159,7 +160,7 @@ std::string ClusterMember::describe(NodeId node)
 {
     auto const membership = placement_.membership();
     Member const* const member = membership->find(node);
-    return member != nullptr ? "node '" + member->name.to_std() + "'" : "a node";
+    return member != nullptr ? fmt::format("node '{}'", member->name.view()) : "a node";
 }
 
 bool ClusterMember::has_room(Address actor, bool is_strict) noexcept
@@ -177,7 +178,7 @@ std::string ClusterMember::readiness_problem()
     return is_ending_         ? "draining"
            : lease_.is_held() ? ""
            : is_member()
-               ? "no contact with more than half of the members, or for long with the store"
+               ? "cannot reach a majority of the members, or the store grace period is over"
                : "not a member";
 }
 
@@ -237,7 +238,7 @@ void ClusterMember::announce(Member const& member, bool is_first_sight)
     if (member.status == Member::dead) {
         runtime_.metrics.evictions.increment(member.reason.view());
         runtime_.log().write(LogLevel::warning,
-                             who + " is declared dead by " + member.reason.to_std());
+                             fmt::format("{} is declared dead by {}", who, member.reason.view()));
     } else if (member.status == Member::left) {
         runtime_.log().write(usual,
                              who + (member.has_failed_to_join() ? " could not join" : " has left"));

@@ -180,8 +180,8 @@ void Node::stop()
         if (!cluster_->has_drained()) {
             runtime_->log().write(
                 LogLevel::error,
-                "cluster: --drain is over, and some grains have not moved; "
-                "what they cannot handle within --shutdown is lost. Give a longer --drain");
+                "cluster: --drain is over, and some grains have not migrated; messages "
+                "that they cannot handle within --shutdown are lost. Increase --drain");
         }
     }
     stop_all_actors();

@@ -1,5 +1,7 @@
 #include "peer/frames.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::detail {
 
 namespace {
@@ -72,10 +74,11 @@ std::string version_conflict(Hello const& other)
         return {};
     }
     auto const range = [](Hello const& hello) {
-        return std::to_string(hello.oldest_version) + " to " + std::to_string(hello.version);
+        return fmt::format("{} to {}", hello.oldest_version, hello.version);
     };
-    return "it speaks the wire versions " + range(other) + ", this node " + range(own) +
-           ". Upgrade all nodes by one version of Janus at a time";
+    return fmt::format("it supports the wire versions {}, this node {}. Upgrade all nodes by one "
+                       "version of Janus at a time",
+                       range(other), range(own));
 }
 
 } // namespace janus::detail

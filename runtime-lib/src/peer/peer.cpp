@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/actor_kind.hpp>
 
 #include "actor/turn.hpp"
@@ -126,7 +128,7 @@ std::string Peer::described() const
 
 void Peer::reject(Rejected what, std::string const& sent)
 {
-    peers_.rejections().add(what, described() + " sends " + sent);
+    peers_.rejections().add(what, fmt::format("{} sends {}", described(), sent));
 }
 
 // -- the connection
@@ -186,7 +188,7 @@ void Peer::accepted(std::unique_ptr<Stream> stream, std::uint64_t number, Hello 
 bool Peer::resume_link(std::unique_ptr<Stream> stream, Hello const& hello)
 {
     if (!reliable_link_.connect(std::move(stream), hello.received)) {
-        reject(Rejected::frame, "a hello that confirms frames it cannot have got");
+        reject(Rejected::frame, "a handshake that acknowledges frames that were never sent");
         return false;
     }
     reader_.allow(FrameReader::max_member_frame);
@@ -214,11 +216,13 @@ void Peer::on_types(TypesFrame const& frame)
             });
         std::string const type = message_type_text(ours.name, ours.revision);
         if (theirs == frame.types.end()) {
-            cell().runtime->log().write(LogLevel::warning,
-                                        node + " does not know " + type +
-                                            ": such messages to it fail with Unhandled");
+            cell().runtime->log().write(
+                LogLevel::warning,
+                fmt::format("{} does not know {}: such messages to it fail with Unhandled", node,
+                            type));
         } else if (std::get<2>(*theirs) != ours.fields) {
-            cell().runtime->log().write(LogLevel::info, node + " has other fields in " + type);
+            cell().runtime->log().write(LogLevel::info,
+                                        fmt::format("{} has different fields in {}", node, type));
         }
     }
 }
@@ -268,7 +272,7 @@ void Peer::read_frames(std::size_t max_frames)
         has_unread_ = frame && self_ == peers_.self() && on_frame(*frame);
     }
     if (reader_.failed()) {
-        reject(Rejected::frame, "a frame of an impossible length; the connection is made anew");
+        reject(Rejected::frame, "a frame of an impossible length; reconnecting");
         disconnect();
     }
 }
@@ -285,7 +289,7 @@ bool Peer::on_frame(Frame const& frame)
     } else if (Option<Received> const received = frame.as<Received>(); received.is_none()) {
         reject(Rejected::frame, "a damaged frame");
     } else if (!reliable_link_.on_ack(received->count)) {
-        reject(Rejected::frame, "a confirmation of frames it cannot have got");
+        reject(Rejected::frame, "an acknowledgement of frames that were never sent");
         disconnect();
         return false;
     }
@@ -335,14 +339,15 @@ bool Peer::on_hello(Frame const& frame)
     Option<Hello> const hello = frame.as<Hello>();
     if (std::string const conflict = hello ? version_conflict(*hello) : ""; !conflict.empty()) {
         peers_.rejections().add(Rejected::unauthenticated,
-                                "the node at '" + address_ + "' is refused: " + conflict);
+                                fmt::format("the node at '{}' is refused: {}", address_, conflict));
         disconnect();
         return false;
     }
     if (handshake_ == nullptr || hello.is_none() || hello->node != node_ ||
         hello->cluster.view() != peers_.cluster() || !resume_link(std::move(handshake_), *hello)) {
         peers_.rejections().add(Rejected::unauthenticated,
-                                described() + " is not the one that answers at '" + address_ + "'");
+                                fmt::format("expected {} at '{}', but the handshake does not match",
+                                            described(), address_));
         disconnect();
         return false;
     }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/envelope.hpp>
 
 #include "message/dead_letter.hpp"
@@ -52,8 +54,9 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
     if (message.type == nullptr) {
         PayloadOperations const& payload = *envelope->operations;
         cell().runtime->warn(
-            message_text(payload.type_name, payload.case_name(envelope->payload())) +
-            " cannot leave this node: " + message.reason);
+            fmt::format("{} cannot leave this node: {}",
+                        message_text(payload.type_name, payload.case_name(envelope->payload())),
+                        message.reason));
         return drop_silently(envelope, AskError{AskError::Unhandled{}});
     }
     if (SimulationObserver* const sim_observer = cell().runtime->sim_observer()) [[unlikely]] {
@@ -283,7 +286,7 @@ void Peer::on_control_message(ControlFrame frame)
         frame.control.from = node_;
         cell().runtime->grains->tell(grain, std::move(frame.control));
     } else {
-        reject(Rejected::receiver, "a question about a grain that this program cannot have");
+        reject(Rejected::receiver, "a control message for a grain that this program cannot host");
     }
 }
 
@@ -291,9 +294,9 @@ void Peer::on_reply(ReplyFrame const& frame)
 {
     auto const call = calls_.extract(frame.call);
     if (call.empty()) {
-        reject(Rejected::reply, "an answer to a call that is not open");
+        reject(Rejected::reply, "a reply to a call that is not pending");
     } else if (!call.mapped().reply(frame.content.view(), references_)) {
-        reject(Rejected::message, "an answer that cannot be read");
+        reject(Rejected::message, "a reply that cannot be read");
     }
 }
 

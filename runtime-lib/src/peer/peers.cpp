@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "actor/lifecycle.hpp"
 #include "peer/peer.hpp"
 
@@ -127,7 +129,8 @@ void Peers::accept(std::unique_ptr<Stream> stream)
 {
     constexpr std::size_t max_unauthenticated = 256;
     if (unauthenticated_.size() == max_unauthenticated) {
-        rejections_.add(Rejected::unauthenticated, "a connection is closed: it has not said hello");
+        rejections_.add(Rejected::unauthenticated,
+                        "a connection is closed: it has not completed the handshake");
         unauthenticated_.erase(unauthenticated_.begin());
     }
     auto const handshake = std::make_shared<Handshake>(Handshake{new_number()});
@@ -158,15 +161,15 @@ bool Peers::validate_hello(Option<Hello> const& hello)
     };
     if (hello.is_none()) {
         return refuse(Rejected::unauthenticated,
-                      "it does not come from a Janus node, or only that one has --tls");
+                      "it does not come from a Janus node, or only the other side uses --tls");
     }
     if (std::string const conflict = version_conflict(*hello); !conflict.empty()) {
         return refuse(Rejected::unauthenticated, conflict);
     }
     if (hello->cluster.view() != cluster_) {
-        return refuse(Rejected::unauthenticated, "it belongs to the cluster '" +
-                                                     hello->cluster.to_std() + "', this node to '" +
-                                                     cluster_ + "'");
+        return refuse(Rejected::unauthenticated,
+                      fmt::format("it belongs to the cluster '{}', but this node belongs to '{}'",
+                                  hello->cluster.view(), cluster_));
     }
     if (hello->node == self()) {
         return refuse(Rejected::itself, "it comes from this node itself; another member is listed "
@@ -177,7 +180,7 @@ bool Peers::validate_hello(Option<Hello> const& hello)
     }
     // It is by its probes that a newcomer becomes known.
     return hello->probes || known(hello->node) != nullptr ||
-           refuse(Rejected::unauthenticated, "it comes from no member");
+           refuse(Rejected::unauthenticated, "it does not come from a member");
 }
 
 void Peers::reply_to_probes(Handshake& handshake, bool has_ended)

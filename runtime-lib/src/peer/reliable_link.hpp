@@ -29,7 +29,7 @@ public:
 
     // Both sides have said hello; this is how much of ours has come. False if it can never have
     // been so much.
-    bool connect(std::unique_ptr<Stream> stream, std::uint64_t on_ack);
+    bool connect(std::unique_ptr<Stream> stream, std::uint64_t count);
     void disconnect() noexcept { stream_ = nullptr; }
     bool is_connected() const noexcept { return stream_ != nullptr; }
 

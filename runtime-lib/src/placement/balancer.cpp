@@ -73,7 +73,7 @@ void Balancer::rebalance(MembershipView const& membership)
              placement_.hosted(cursor_, static_cast<std::size_t>(own / 50 + 1))) {
             post_to_route(grain, [target = node](Route& route) {
                 if (can_migrate_transparently(route.grain())) {
-                    route.begin({target, "fill"});
+                    route.begin({target, "rebalance"});
                 }
             });
         }

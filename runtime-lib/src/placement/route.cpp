@@ -1,5 +1,7 @@
 #include "placement/route.hpp"
 
+#include <fmt/format.h>
+
 #include <janus/mailbox.hpp>
 
 #include "actor/cold_state.hpp"
@@ -241,7 +243,7 @@ bool Route::look_up()
     if (auto const move = std::move(migration_)) {
         Metrics& metrics = context_.runtime.metrics;
         metrics.migrations.increment(move->reason,
-                                     result.row.owner == move->target ? "moved" : "failed");
+                                     result.row.owner == move->target ? "migrated" : "failed");
         metrics.migration_frozen.observe(
             nanoseconds(context_.runtime.elapsed_nanoseconds() - move->begun));
     }
@@ -249,15 +251,16 @@ bool Route::look_up()
         found(std::move(result));
     } else if (outcome == Lookup::Outcome::no_capable_node) {
         context_.placement.host.report_once(
-            LogLevel::error, "cluster: no node offers what " + std::string(grain().type().name) +
-                                 " requires. Start one with --offers");
+            LogLevel::error,
+            fmt::format("cluster: no node offers what {} requires. Start a node with --offers",
+                        grain().type().name));
         refuse(AskError{AskError::NoCapableNode{}});
     } else if (result.status == StoreStatus::elsewhere) {
         if (result.owner_process != 0) {
             context_.placement.host.report_once(
-                LogLevel::error,
-                "cluster: process " + std::to_string(result.owner_process) +
-                    " uses the store without --cluster. Calls to its grains fail until it ends");
+                LogLevel::error, fmt::format("cluster: process {} uses the store without "
+                                             "--cluster. Calls to its grains fail until it ends",
+                                             result.owner_process));
         }
         refuse(AskError{AskError::ActiveElsewhere{result.owner_process}});
     } else {

@@ -101,7 +101,7 @@ OptionSources::OptionSources(CLI::App& app)
 {
     app.add_option_function<std::string>(
            "--config", [this](std::string const& path) { config_option_ = path; },
-           "in place of ./janus.toml")
+           "read this file instead of ./janus.toml")
         ->type_name("FILE");
     app.add_flag("--print-config", prints_, "show each value and where it comes from");
     for (CLI::Option* const option : app.get_options()) {

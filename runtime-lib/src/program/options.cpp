@@ -53,8 +53,11 @@ CLI::Option* add_duration(CLI::App& app, std::string const& name, Duration& targ
         .add_option_function<std::string>(
             name, [&target](std::string const& text) { target = *read_duration(text); }, help)
         ->check([](std::string const& text) {
-            return read_duration(text) ? std::string()
-                                       : "'" + text + "' is no duration (like 500ms or 30s)";
+            return read_duration(text)
+                       ? std::string()
+                       : fmt::format(
+                             "'{}' is not a valid duration; write, for example, 500ms or 30s",
+                             text);
         })
         ->type_name("TIME")
         ->default_str(std::to_string(target.millis() / 1'000) + 's');
@@ -87,19 +90,22 @@ void add_address(CLI::App& app, char const* name, std::string& target, char cons
 
 void describe(CLI::App& app, Options& options)
 {
-    app.set_version_flag("--version", options.program + " (Janus " + version + ")");
+    app.set_version_flag("--version", fmt::format("{} (Janus {})", options.program, version));
     detail::add_number(app, "--workers", {1, 1024}, [&options](std::uint64_t count) {
         options.workers = static_cast<unsigned>(count);
-    })->description("threads that run actors");
-    app.add_option("--store", options.store,
-                   "where grains live: a file, postgresql://..., or 'memory'")
+    })->description("number of threads that run actors");
+    app.add_option("--store", options.store, "grain store: a file, postgresql://..., or 'memory'")
         ->type_name("PATH");
     app.add_option_function<std::string>(
            "--log-level",
            [&options](std::string const& text) { options.log_level = *read_level(text); },
            "debug, info, warn, error or off")
         ->check([](std::string const& text) {
-            return read_level(text) ? std::string() : "'" + text + "' is no log level";
+            return read_level(text)
+                       ? std::string()
+                       : fmt::format(
+                             "'{}' is not a log level; write debug, info, warn, error or off",
+                             text);
         })
         ->type_name("LEVEL")
         ->default_str("info");
@@ -110,11 +116,12 @@ void describe(CLI::App& app, Options& options)
         ->check(CLI::IsMember({"text", "json"}).description(""))
         ->type_name("FORM")
         ->default_str("text");
-    app.add_flag("--observe", options.observe, "count what each actor does, for SIGUSR1 to show");
+    app.add_flag("--observe", options.observe, "collect per-actor counters; SIGUSR1 prints them");
     add_duration(app, "--stuck-after", options.stuck_after,
-                 "replace a worker that makes no progress for so long");
+                 "replace a worker after this time without progress");
     add_duration(app, "--shutdown", options.shutdown, "how long an actor may take to stop");
-    add_address(app, "--admin", options.admin, "for /livez, /readyz and /metrics");
+    add_address(app, "--admin", options.admin,
+                "serve /livez, /readyz and /metrics on this address");
     app.footer("Options end at the first other argument or at '--'; what follows belongs to the\n"
                "program. Each option has an environment form, such as JANUS_LOG_LEVEL, and\n"
                "a key in janus.toml, such as log_level.");
@@ -123,7 +130,7 @@ void describe(CLI::App& app, Options& options)
 void describe_proxies(CLI::App& app, Options& options)
 {
     add_list(app, "--trusted-proxies", options.trusted_proxies,
-             "addresses and CIDR ranges of proxies, with commas")
+             "comma-separated addresses or CIDR ranges of proxies")
         ->transform([](std::string const& text) {
             String const range = String(text).trim_ascii();
             if (!detail::IpRange::parse(range)) {
@@ -140,7 +147,7 @@ void describe_proxies(CLI::App& app, Options& options)
            [&options](std::string const& text) {
                options.uses_forwarded_header = text == "forwarded";
            },
-           "what they write: x-forwarded or forwarded")
+           "headers that proxies set: x-forwarded or forwarded")
         ->check(CLI::IsMember({"x-forwarded", "forwarded"}).description(""))
         ->type_name("KIND")
         ->default_str("x-forwarded");
@@ -149,27 +156,28 @@ void describe_proxies(CLI::App& app, Options& options)
 void describe_cluster(CLI::App& app, ClusterOptions& cluster)
 {
     app.option_defaults()->group("Cluster");
-    app.add_option("--cluster", cluster.name,
-                   "nodes with this name and the same store find each other")
+    app.add_option("--cluster", cluster.name, "join the cluster with this name through the store")
         ->type_name("NAME");
     app.add_flag("--serve", cluster.serve, "host grains, and do not run main");
-    app.add_option("--node", cluster.node, "this node's name (the host's and a number)")
+    app.add_option("--node", cluster.node, "node name (default: the host name and a number)")
         ->type_name("NAME");
-    app.add_option("--zone", cluster.zone, "shown beside it")->type_name("NAME");
+    app.add_option("--zone", cluster.zone, "zone label, shown by `janusc cluster nodes`")
+        ->type_name("NAME");
     add_address(app, "--listen", cluster.listen,
-                "for other nodes (127.0.0.1:0; PostgreSQL: [::]:7470)");
-    add_address(app, "--advertise", cluster.advertise, "where they reach this one");
+                "cluster address (127.0.0.1:0; PostgreSQL: [::]:7470)");
+    add_address(app, "--advertise", cluster.advertise,
+                "address at which other nodes reach this node");
     app.add_option("--tls", cluster.tls,
-                   "with ca.pem, node.pem, node.key or ca.crt, tls.crt, tls.key")
+                   "holds ca.pem, node.pem, node.key or ca.crt, tls.crt, tls.key")
         ->type_name("FOLDER");
-    app.add_flag("--insecure", cluster.insecure, "do without, although other machines can connect");
-    add_list(app, "--offers", cluster.offers, "what @requires may ask for, with commas")
+    app.add_flag("--insecure", cluster.insecure, "allow other machines to connect without TLS");
+    add_list(app, "--offers", cluster.offers, "comma-separated capabilities for @requires")
         ->type_name("NAMES");
-    add_duration(app, "--drain", cluster.drain, "how long grains may take to move away at the end");
+    add_duration(app, "--drain", cluster.drain, "time limit for migrating grains away at shutdown");
     add_duration(app, "--drain-delay", cluster.drain_delay,
-                 "how long to go on after /readyz turned false");
+                 "how long to keep serving after /readyz starts to fail");
     add_duration(app, "--store-grace-period", cluster.store_grace_period,
-                 "how long to serve without the store");
+                 "how long to serve while the store is unreachable");
     app.option_defaults()->group("Options");
 }
 
@@ -203,7 +211,7 @@ void check_together(CLI::App const& app, ClusterOptions const& cluster)
     }
     if (cluster.store_grace_period < seconds(5)) {
         throw CLI::ValidationError("--store-grace-period",
-                                   "must be at least 5s; a node beats once a second");
+                                   "must be at least 5s, because heartbeats are one second apart");
     }
 }
 

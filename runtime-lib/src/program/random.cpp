@@ -17,7 +17,7 @@ std::uint64_t random_bits()
 std::int64_t random_int(std::int64_t low, std::int64_t high, std::source_location where)
 {
     if (high < low) {
-        panic("P004", "random_int: the upper bound lies below the lower one", where);
+        panic("P004", "random_int: the upper bound is less than the lower bound", where);
     }
     auto const span = static_cast<std::uint64_t>(high) - static_cast<std::uint64_t>(low) + 1;
     if (span == 0) {

@@ -46,7 +46,7 @@ namespace detail {
 
 namespace {
 
-int run_all(std::vector<TestCase> const& tests, Options const& options, std::size_t left_out)
+int run_all(std::vector<TestCase> const& tests, Options const& options, std::size_t filtered_out)
 {
     std::size_t failed = 0;
     for (TestCase const& test : tests) {
@@ -59,10 +59,9 @@ int run_all(std::vector<TestCase> const& tests, Options const& options, std::siz
         println("FAIL  ", test.title, " (", test.file, ":", test.line, ")\n    ", failure->text,
                 "\n    at ", failure->place);
     }
-    std::string summary =
-        std::to_string(tests.size() - failed) + " passed, " + std::to_string(failed) + " failed";
-    if (left_out > 0) {
-        summary += ", " + std::to_string(left_out) + " left out";
+    std::string summary = fmt::format("{} passed, {} failed", tests.size() - failed, failed);
+    if (filtered_out > 0) {
+        summary += fmt::format(", {} filtered out", filtered_out);
     }
     println(summary);
     output().flush();
@@ -74,7 +73,7 @@ std::vector<SimJob> jobs_of(std::vector<TestCase> const& tests, MainFunction con
 {
     std::vector<SimJob> jobs;
     for (TestCase const& test : tests) {
-        std::string const place = std::string(test.file) + ':' + std::to_string(test.line);
+        std::string const place = fmt::format("{}:{}", test.file, test.line);
         jobs.push_back({std::string(test.title), place, test.body});
     }
     if (main) {
@@ -119,7 +118,7 @@ std::optional<TestFailure> failure_of(std::function<void()> const& body, std::st
 
 std::optional<TestFailure> run_test(TestCase const& test, Options const& options, Seams seams)
 {
-    std::string const start = std::string(test.file) + ':' + std::to_string(test.line);
+    std::string const start = fmt::format("{}:{}", test.file, test.line);
     return failure_of(
         [&] {
             ActorSystem system(options, seams);
@@ -134,7 +133,7 @@ int run_tests(int argc, char const* const* argv, std::string_view name, MainFunc
     std::string filter;
     SimSettings simulation;
     Options const options = read_command_line(argc, argv, std::string(name), [&](CLI::App& app) {
-        app.add_option("--filter", filter, "only the tests whose name contains this")
+        app.add_option("--filter", filter, "run only the tests whose name contains TEXT")
             ->type_name("TEXT");
         describe_simulation(app, simulation);
     });

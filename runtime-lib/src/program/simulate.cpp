@@ -154,7 +154,7 @@ void SeedRun::run(SimJob const& job)
         failure = TestFailure{log.bug(), "in an actor"};
     }
     if (!failure && world.executor().was_cut_off()) {
-        failure = TestFailure{fmt::format("it had not ended after {} s of virtual time",
+        failure = TestFailure{fmt::format("the program had not ended after {} s of virtual time",
                                           settings_.time.millis() / 1'000),
                               job.place};
     }
@@ -166,8 +166,9 @@ void SeedRun::run(SimJob const& job)
     }
     // It may be the cause of what the program has seen.
     if (!world.violation().empty()) {
-        failure = TestFailure{world.violation() + "; this is a fault of Janus, please report it",
-                              job.place};
+        failure = TestFailure{
+            fmt::format("{}; this is a bug in Janus, please report it", world.violation()),
+            job.place};
     }
     if (failure) {
         fail(job, *failure);
@@ -189,8 +190,8 @@ std::string repetition(SimSettings const& settings, Options const& options, std:
 {
     bool const by_janusc = !settings.repeat_as.empty();
     std::string line = by_janusc ? "janusc test" : options.program;
-    line += " --sim --seed " + std::to_string(seed);
-    line += settings.nodes == 1 ? "" : " --nodes " + std::to_string(settings.nodes);
+    line += fmt::format(" --sim --seed {}", seed);
+    line += settings.nodes == 1 ? "" : fmt::format(" --nodes {}", settings.nodes);
     line += settings.faults == "none" ? "" : " --faults " + settings.faults;
     return line + (by_janusc ? " " + settings.repeat_as : "");
 }
@@ -225,7 +226,7 @@ SimJob main_job(std::function<std::int64_t(ActorSystem&)> main)
 void describe_simulation(CLI::App& app, SimSettings& settings)
 {
     std::string const group = "Simulation";
-    app.add_flag("--sim", settings.on, "run it in virtual time, once per seed")->group(group);
+    app.add_flag("--sim", settings.on, "run in virtual time, once per seed")->group(group);
     auto const set_seeds = [&settings](std::uint64_t count) { settings.seeds = count; };
     auto const set_nodes = [&settings](std::uint64_t count) { settings.nodes = count; };
     auto const set_seed = [&settings](std::uint64_t seed) {
@@ -233,18 +234,18 @@ void describe_simulation(CLI::App& app, SimSettings& settings)
         settings.one_seed = true;
     };
     add_number(app, "--seeds", {.min = 1}, set_seeds)
-        ->description("how many seeds (100)")
+        ->description("number of seeds to run (default: 100)")
         ->group(group);
     add_number(app, "--seed", {}, set_seed)
-        ->description("this seed only, with the program's output")
+        ->description("run only this seed, and show the program's output")
         ->type_name("SEED")
         ->group(group);
     add_number(app, "--nodes", {1, 64}, set_nodes)
-        ->description("on how many nodes (1); the first runs the program, all host grains")
+        ->description("number of nodes (default: 1); the first runs the program")
         ->group(group);
     app.add_option("--faults", settings.faults,
-                   "all, none, or some of yield,wake,late,sleep,store,refuse,net,crash,freeze,"
-                   "move,drain,partition,failover,hangup (none)")
+                   "faults to inject: all, none (default), or some of yield,wake,late,deactivate,"
+                   "store,refuse,net,crash,freeze,migrate,drain,partition,failover,hangup")
         ->type_name("KINDS")
         ->check([](std::string const& text) { return FaultKinds::problem_with(text); })
         ->group(group);
@@ -254,7 +255,8 @@ void describe_simulation(CLI::App& app, SimSettings& settings)
 int simulate(SimSettings const& settings, Options const& options, std::vector<SimJob> const& jobs)
 {
     if (!functions_not_simulable().empty()) {
-        eprintln(options.program, ": cannot be simulated: not marked `@simulable` are ",
+        eprintln(options.program,
+                 ": cannot be simulated: these functions are not marked `@simulable`: ",
                  fmt::format("{}", fmt::join(functions_not_simulable(), ", ")));
         return 2;
     }
@@ -272,7 +274,7 @@ int simulate(SimSettings const& settings, Options const& options, std::vector<Si
             println("FAIL  with seed ", seed, "\n    ", result.text);
         }
         if (result.exit_code != 0) {
-            println("again: ", repetition(settings, options, seed), "\n", i,
+            println("to reproduce: ", repetition(settings, options, seed), "\n", i,
                     " seeds passed, 1 failed");
             output().flush();
             return 1;

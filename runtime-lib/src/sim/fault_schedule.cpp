@@ -120,7 +120,7 @@ void schedule_faults(World& world, FaultKinds const& kinds, std::uint64_t seed)
     };
     plan(kinds.net, 15, &FaultSchedule::cut_briefly);
     plan(kinds.freeze, 15, &FaultSchedule::freeze_briefly);
-    plan(kinds.move, 15, &FaultSchedule::move_grains);
+    plan(kinds.migrate, 15, &FaultSchedule::move_grains);
     plan(kinds.drain, 15, &FaultSchedule::replace);
     plan(kinds.crash, 15, &FaultSchedule::crash);
     plan(kinds.partition, 3, &FaultSchedule::partition);

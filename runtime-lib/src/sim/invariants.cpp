@@ -19,7 +19,7 @@ std::string broken_protocol(Peers& node)
     if (node.rejections().count(Rejected::reply) != 0) {
         return "an ask was answered twice";
     }
-    return node.rejections().count(Rejected::frame) != 0 ? "a damaged frame has come" : "";
+    return node.rejections().count(Rejected::frame) != 0 ? "a damaged frame was received" : "";
 }
 
 std::string kept_for(NodeId other, Peer::Open const& open)
@@ -37,7 +37,7 @@ std::string disagreement(NodeId other, Peer::Open const& here, Peer::Open const&
     if (!has_arrived || (here.calls == there.callers && here.watching == there.watched)) {
         return {};
     }
-    return fmt::format("it waits for {} answers and {} monitors, but node {} knows of {} and {}",
+    return fmt::format("it waits for {} replies and {} monitors, but node {} knows of {} and {}",
                        here.calls, here.watching, other, there.callers, there.watched);
 }
 
@@ -120,7 +120,7 @@ std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const&
         auto const row = rows.find(row_of(grain));
         if (!static_cast<Route const*>(grain.route())->is_lost() &&
             (row == rows.end() || row->second.owner != node.lease.holder())) {
-            return grain.text() + " lives on a node that its row does not name";
+            return grain.text() + " is active on a node that does not own its row";
         }
     }
     return {};
@@ -133,7 +133,7 @@ std::string duplicate_activation(std::set<StoreKey>& served, Placement& node)
         GrainActivation const& grain = activation_of(*address.cell);
         if (!static_cast<Route const*>(grain.route())->is_lost() &&
             !served.insert(row_of(grain)).second) {
-            return grain.text() + " lives on two nodes that serve";
+            return grain.text() + " is active on two nodes that hold a lease";
         }
     }
     return {};
@@ -145,7 +145,7 @@ std::string unsettled_route(Runtime& node)
     node.for_each_cell([&](Cell& cell) {
         if (cell.cold_state != nullptr && cell.cold_state->grain != nullptr &&
             !static_cast<Route const*>(activation_of(cell).route())->is_settled()) {
-            found = activation_of(cell).text() + " does not come to rest";
+            found = activation_of(cell).text() + " is still being migrated or looked up";
         }
     });
     return found;

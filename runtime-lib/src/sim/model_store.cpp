@@ -154,7 +154,7 @@ void ModelStore::check_chain(StoreWrite const& write, NodeId writer)
     LastWrite const last = std::exchange(last_writes_[write.key],
                                          {write.expect_etag + 1, write.epoch, writer, server_});
     if (last.server == server_ && write.epoch < last.epoch) {
-        violated("the epoch of a row has fallen");
+        violated("the epoch of a row has decreased");
     }
     if (write.expect_etag < last.etag &&
         (last.server == server_ || membership_.is_live(last.writer))) {
@@ -176,7 +176,7 @@ TableResult ModelStore::run(TableRequest const& request)
         MembershipView const before =
             std::exchange(membership_, *MembershipView::read(document_ = request.document));
         if (!membership_.follows(before)) {
-            violated("the status of a member has gone back");
+            violated("a member has returned to an earlier status");
         }
     }
     for (NodeId const node : request.forgotten) {

@@ -125,7 +125,7 @@ bool SimExecutor::run_one()
         return false;
     }
     if (turns_++ >= limits_.turns) {
-        panic("", "the program did not come to an end");
+        panic("", "the program did not end within the limit of turns");
     }
     Cell& cell = order_.take();
     if (events_ != nullptr) {

@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include <fmt/format.h>
+
 namespace janus::detail {
 
 namespace {
@@ -15,13 +17,13 @@ struct Word {
 constexpr std::array<Word, 14> words{{{"yield", &FaultKinds::yield},
                                       {"wake", &FaultKinds::wake},
                                       {"late", &FaultKinds::late},
-                                      {"sleep", &FaultKinds::sleep},
+                                      {"deactivate", &FaultKinds::deactivate},
                                       {"store", &FaultKinds::store},
                                       {"refuse", &FaultKinds::refuse, false},
                                       {"net", &FaultKinds::net},
                                       {"crash", &FaultKinds::crash, false},
                                       {"freeze", &FaultKinds::freeze},
-                                      {"move", &FaultKinds::move},
+                                      {"migrate", &FaultKinds::migrate},
                                       {"drain", &FaultKinds::drain, false},
                                       {"partition", &FaultKinds::partition, false},
                                       {"failover", &FaultKinds::failover, false},
@@ -73,8 +75,8 @@ std::string FaultKinds::problem_with(std::string_view list)
             known = known || word == text;
         }
         if (!known) {
-            return "'" + std::string(word) + "' is no kind of fault (all, none, or some of " +
-                   choice + ")";
+            return fmt::format("'{}' is not a kind of fault; write all, none, or some of {}", word,
+                               choice);
         }
     }
     return {};
@@ -100,9 +102,9 @@ bool SimFaults::should_inject(Site site) noexcept
 {
     switch (site) {
     case Site::grain_deactivates:
-        return kinds_.sleep && chance(2);
+        return kinds_.deactivate && chance(2);
     case Site::memory_pressure:
-        return kinds_.sleep || kinds_.wake;
+        return kinds_.deactivate || kinds_.wake;
     case Site::mailbox_is_long:
         return chance(2);
     case Site::commit_is_late:

@@ -20,20 +20,20 @@ namespace janus::detail {
 
 // The kinds one may ask for, with the words for them on a command line.
 struct FaultKinds {
-    bool yield = false;     // turns end early
-    bool wake = false;      // actors are woken for nothing
-    bool late = false;      // timers fire up to 10 ms late
-    bool sleep = false;     // grains are put away as soon as they have nothing to do
-    bool store = false;     // writes take time, and the store does not say whether they were done
-    bool refuse = false;    // writes are refused
-    bool net = false;       // links between nodes are cut for a while, and connections end
-    bool crash = false;     // nodes end, but for the first
-    bool freeze = false;    // nodes stand still for a while
-    bool move = false;      // grains move to other nodes
-    bool drain = false;     // nodes leave in order, and others come
-    bool partition = false; // for so long that nodes are declared dead; also from the store
-    bool failover = false;  // the store goes on to a standby that lacks its last writes
-    bool hangup = false;    // connections of `std.net` are reset
+    bool yield = false;      // turns end early
+    bool wake = false;       // actors are woken for nothing
+    bool late = false;       // timers fire up to 10 ms late
+    bool deactivate = false; // grains are put away as soon as they have nothing to do
+    bool store = false;      // writes take time, and the store does not say whether they were done
+    bool refuse = false;     // writes are refused
+    bool net = false;        // links between nodes are cut for a while, and connections end
+    bool crash = false;      // nodes end, but for the first
+    bool freeze = false;     // nodes stand still for a while
+    bool migrate = false;    // grains move to other nodes
+    bool drain = false;      // nodes leave in order, and others come
+    bool partition = false;  // for so long that nodes are declared dead; also from the store
+    bool failover = false;   // the store goes on to a standby that lacks its last writes
+    bool hangup = false;     // connections of `std.net` are reset
     // For tests of the simulator: a bug that strikes now and then, whatever the seed.
     std::optional<Faults::Site> planted;
     bool always = false;

@@ -238,13 +238,13 @@ void World::check_members()
             continue;
         }
         if (lease.is_held() && !store_.membership().is_active(lease.holder())) {
-            record_violation("a node serves that is no member");
+            record_violation("a node holds a lease, but is not a member");
         }
         if (lease.is_held()) {
             record_violation(misplaced_grain(member(number).placement(), store_.rows()));
         }
         if (!lease.is_held() && member(number).readiness_problem().empty()) {
-            record_violation("a node says that it is ready, but does not serve");
+            record_violation("a node reports that it is ready, but has no lease");
         }
     }
     if (store_.membership().count(Member::dead) != 0) {

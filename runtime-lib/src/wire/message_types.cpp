@@ -4,6 +4,8 @@
 #include <atomic>
 #include <tuple>
 
+#include <fmt/format.h>
+
 #include "wire/type_hash.hpp"
 
 namespace janus {
@@ -40,7 +42,7 @@ WireMessage const* find_message_type(std::string_view name, std::uint32_t revisi
 
 std::string message_type_text(std::string_view name, std::uint32_t revision)
 {
-    return "revision " + std::to_string(revision) + " of '" + std::string(name) + "'";
+    return fmt::format("revision {} of '{}'", revision, name);
 }
 
 std::vector<MessageTypeEntry> const& message_type_list()

@@ -193,7 +193,7 @@ void ValueReader::read_value(WireKind kind, ByteCursor& from, void* value, WireT
         } else if (kind == WireKind::float64 && type.size == 8) {
             store(value, from.fixed(8));
         } else {
-            fail("has another type");
+            fail("has a different type");
         }
         return;
     default:
@@ -201,14 +201,14 @@ void ValueReader::read_value(WireKind kind, ByteCursor& from, void* value, WireT
     }
     if (type.kind == WireKind::bytes) {
         if (kind != WireKind::bytes) {
-            return fail("has another type");
+            return fail("has a different type");
         }
         std::string_view const body = from.counted();
         if (from.failed()) {
             return fail("is damaged");
         }
         if (++depth_ > max_nesting) {
-            fail("nests too deep");
+            fail("nests too deeply");
         } else {
             read_counted(body, value, type);
         }
@@ -216,7 +216,7 @@ void ValueReader::read_value(WireKind kind, ByteCursor& from, void* value, WireT
         return;
     }
     if (kind != WireKind::unsigned_number && kind != WireKind::signed_number) {
-        return fail("has another type");
+        return fail("has a different type");
     }
     read_number(kind, from.varint(), value, type);
 }
@@ -330,7 +330,7 @@ void ValueReader::read_sequence(std::string_view body, void* value, WireType con
     if (type.form == WireForm::sequence) {
         type.make(value, no_part, *this); // it may have begun with defaults
     } else if (type.count(value) != count) {
-        return fail("has another length");
+        return fail("has a different length");
     }
     for (std::size_t i = 0; i < count && !failed(); ++i) {
         if (mixed) {
@@ -452,7 +452,7 @@ void ValueReader::read_reply(u128 number, void* value, ReplyWireType const& repl
     ReplySlot* const slot =
         number > calls_.size() ? nullptr : open_call(static_cast<std::size_t>(number) - 1, reply);
     if (slot == nullptr) {
-        return fail("is a reply to nobody");
+        return fail("is a reply to an unknown call");
     }
     reply.put(value, slot);
 }

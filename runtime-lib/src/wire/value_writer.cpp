@@ -127,7 +127,7 @@ WireKind ValueWriter::write_value(void const* value, WireType const& type)
     std::size_t const start = bytes_.size();
     bytes_ += '\0';
     if (++depth_ > max_nesting) {
-        fail("nests too deep");
+        fail("nests too deeply");
     } else {
         write_body(value, type);
     }

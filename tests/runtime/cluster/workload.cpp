@@ -117,14 +117,14 @@ private:
     World::Settings settings(std::optional<janus::Faults::Site> planted)
     {
         std::string kinds = "none";
-        for (char const* const kind : {"yield", "wake", "late", "sleep", "store", "net", "freeze",
-                                       "move", "drain", "crash", "partition"}) {
+        for (char const* const kind : {"yield", "wake", "late", "deactivate", "store", "net",
+                                       "freeze", "migrate", "drain", "crash", "partition"}) {
             kinds += random_.next() >> 63 != 0 ? std::string(",") + kind : "";
         }
         World::Settings made = Cluster::settings(3 + random_.next() % 5, kinds, planted);
         made.faults.always = true;
         made.options.cluster.store_grace_period = janus::seconds(15);
-        moves_ = made.faults.move;
+        moves_ = made.faults.migrate;
         may_lose_ = made.faults.crash || made.faults.partition;
         made.faults.failover = random_.next() >> 63 != 0;
         // A node that ends together with the store's server cannot write anything back.

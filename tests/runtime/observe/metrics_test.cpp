@@ -11,7 +11,7 @@ TEST_CASE("every series exists with the value 0 before its first event", "[metri
     metrics.enable(std::array<std::string_view, 2>{"main.Cart", "a\"b\\"});
     for (std::string const series :
          {R"(janus_evictions_total{reason="votes"})", "janus_lease_waits_total",
-          R"(janus_migrations_total{reason="fill",outcome="busy"})",
+          R"(janus_migrations_total{reason="rebalance",outcome="busy"})",
           R"(janus_grains{type="a\"b\\"})",
           R"(janus_activations_total{type="main.Cart",outcome="failed"})",
           "janus_reminder_delay_seconds_count"}) {

@@ -137,7 +137,7 @@ TEST_CASE("what a store refuses is not in the balance, all else is", "[sim]")
 {
     int refused = 0;
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {
-        Simulated world(seed, "refuse,store,sleep");
+        Simulated world(seed, "refuse,store,deactivate");
         Deposits const made = world.run(&deposit_twice);
         REQUIRE(made.balance == made.acknowledged);
         refused += made.acknowledged < 20 ? 1 : 0;

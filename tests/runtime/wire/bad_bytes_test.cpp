@@ -189,7 +189,7 @@ TEST_CASE("a reply cannot be taken for one of another type")
     REQUIRE(bytes[at] == 2);
     bytes[at] = 1;
     CHECK(nodes.b.receive(bytes, old_type) == nullptr);
-    CHECK(nodes.b.reason == "`nested` is a reply to nobody");
+    CHECK(nodes.b.reason == "`nested` is a reply to an unknown call");
 }
 
 TEST_CASE("a few bytes cannot ask for much memory")

@@ -1,5 +1,7 @@
 #include "sim/checks/backpressure_check.hpp"
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/envelope.hpp>
 
@@ -22,8 +24,8 @@ void BackpressureCheck::arrives(Crossing const& message, std::int64_t left)
     if (known == overfull_.end()) {
         overfull_.push_back({message.from, grain, verdict_.now()});
     } else if (verdict_.calm_time(known->since, left) > time_to_hear) {
-        verdict_.record_violation("a node goes on sending to the full mailbox of " +
-                                  activation_of(*grain.cell).text());
+        verdict_.record_violation(fmt::format("a node keeps sending to the full mailbox of {}",
+                                              activation_of(*grain.cell).text()));
     }
 }
 

@@ -1,5 +1,7 @@
 #include "sim/checks/checks.hpp"
 
+#include <fmt/format.h>
+
 #include <janus/detail/scheduler/current.hpp>
 
 #include "actor/cold_state.hpp"
@@ -77,8 +79,8 @@ void Checks::supervisor_event(Cell& cell, TraceEvent const& event)
             supervisors_.erase(model);
         }
     } catch (Difference const& difference) {
-        verdict_.record_violation("a supervisor breaks its rules: " +
-                                  std::string(difference.what()) + " at" + to_line(event));
+        verdict_.record_violation(fmt::format("a supervisor breaks its rules: {} at{}",
+                                              difference.what(), to_line(event)));
         supervisors_.erase(model);
     }
 }

@@ -10,7 +10,7 @@ void CommitCheck::mark(GrainActivation& grain, std::shared_ptr<Writes> const& wr
     grain.effects()->hold_reply(*new AfterCommit([this, writes, needed = writes->begun] {
         if (writes->stored < needed) {
             verdict_.record_violation(writes->grain +
-                                      " has let something out before its state was stored");
+                                      " released an effect before its state was stored");
         }
     }));
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include <fmt/format.h>
+
 namespace janus::detail {
 
 ReferenceModel::ReferenceModel(SupervisorRules const& rules, std::vector<ChildRules> declared)
@@ -180,8 +182,8 @@ void ReferenceModel::see_delay(Child& child, TraceEvent const& event)
     }
     double const slack = delay * rules_.jitter + 0.501;
     if (event.row != child.row || std::abs(static_cast<double>(event.delay) - delay) > slack) {
-        throw Difference("row or delay is wrong; it should be " + std::to_string(child.row) +
-                         " in a row after about " + std::to_string(delay) + " ms");
+        throw Difference(fmt::format("expected consecutive failure {} and a delay of about {} ms",
+                                     child.row, delay));
     }
     child.last_delay = event.delay;
     child.due = event.milliseconds + event.delay;
