@@ -1,6 +1,6 @@
 #pragma once
-// cluster::idle() and cluster::run(): how `main` waits for everybody else. cluster::tree(): what
-// there is. In an actor or in `main`.
+// The `cluster` module of Janus: waiting for other actors, inspecting the cluster and migrating
+// grains. Call these functions from an actor or from `main`.
 
 #include <coroutine>
 #include <cstdint>
@@ -18,14 +18,18 @@
 
 namespace janus {
 
+/// The awaitable that `cluster::idle` returns. Await it once.
 class [[nodiscard]] Idling : detail::Waiter {
 public:
+    /// Prepares the wait. `where` is the location that is reported if the wait is cancelled.
     explicit Idling(std::source_location where)
         : Waiter{&Idling::is_ready, false, true}, where_(where)
     {}
     Idling(Idling const&) = delete;
     Idling& operator=(Idling const&) = delete;
 
+    /// Implements the awaitable protocol. `await_resume` throws `Cancelled` if the caller is
+    /// cancelled before the node becomes idle.
     bool await_ready() const noexcept { return false; }
     void await_suspend(std::coroutine_handle<> caller);
     void await_resume();
@@ -34,16 +38,19 @@ private:
     static bool is_ready(Waiter const& waiter) noexcept;
 
     detail::Cell* cell_ = nullptr;
-    std::uint8_t before_ = 0; // whether others wait for the cell
+    std::uint8_t before_ = 0; // the cell's previous idleness flags, restored on resumption
     std::source_location where_;
 };
 
+/// The awaitable that `cluster::run` returns. Await it once.
 class [[nodiscard]] Running : detail::Waiter {
 public:
+    /// Prepares the wait.
     Running() : Waiter{&Running::is_ready, false, true} {}
     Running(Running const&) = delete;
     Running& operator=(Running const&) = delete;
 
+    /// Implements the awaitable protocol.
     bool await_ready() const noexcept { return false; }
     void await_suspend(std::coroutine_handle<> caller);
     void await_resume() noexcept;
@@ -52,30 +59,34 @@ private:
     static bool is_ready(Waiter const& waiter) noexcept;
 
     detail::Cell* cell_ = nullptr;
-    std::uint8_t before_ = 0; // whether others wait for the cell
+    std::uint8_t before_ = 0; // the cell's previous idleness flags, restored on resumption
 };
 
-// `cluster.Event`.
+/// Describes a change of the cluster's membership; `cluster.Event` in Janus. The `serialize`
+/// members are used by the runtime's codec.
 struct ClusterEvent {
-    struct Up { // it is a member
-        String node;
+    /// Reports that a node is an active member.
+    struct Up {
+        String node; ///< The node's name.
         friend bool operator==(Up const&, Up const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("node", node);
         }
     };
-    struct Draining { // and will leave
-        String node;
+    /// Reports that a node is migrating its grains away and will then leave.
+    struct Draining {
+        String node; ///< The node's name.
         friend bool operator==(Draining const&, Draining const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("node", node);
         }
     };
-    struct Down { // by `shutdown`, `votes`, `proof`, `silence` or `operator`
-        String node;
-        String reason;
+    /// Reports that a node has left or has been declared dead.
+    struct Down {
+        String node;   ///< The node's name.
+        String reason; ///< One of `shutdown`, `votes`, `proof`, `silence` and `operator`.
         friend bool operator==(Down const&, Down const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -83,17 +94,20 @@ struct ClusterEvent {
             archive& boost::serialization::make_nvp("reason", reason);
         }
     };
-    struct Cut { // this node was declared dead, and joins again
+    /// Reports that this node was declared dead. It rejoins as a new member.
+    struct Cut {
         friend bool operator==(Cut const&, Cut const&) = default;
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
 
+    /// Names the alternatives of `value`, in order.
     enum class Case : std::uint8_t { Up, Draining, Down, Cut };
-    Variant<Up, Draining, Down, Cut> value;
+    Variant<Up, Draining, Down, Cut> value; ///< The event.
 
     friend bool operator==(ClusterEvent const&, ClusterEvent const&) = default;
 };
 
+/// Used by generated code.
 template <> struct type_info<ClusterEvent> {
     static constexpr std::string_view name = "ClusterEvent";
     static constexpr std::array<std::string_view, 4> cases{"Up", "Draining", "Down", "Cut"};
@@ -106,48 +120,55 @@ Task<Result<void, Error>> migrate(Address grain, String node);
 
 namespace cluster {
 
-// Until no message is queued, no handler is running or suspended, no commit is in flight and no
-// restart is pending. `main`, `after` clauses, timers, reminders and tasks are not waited for,
-// nor is what other nodes do with the messages that they have got.
+/// Returns an awaitable that completes when this node is idle: no message is queued, no handler is
+/// running or suspended, no commit is in flight and no restart is pending. It does not wait for
+/// `main`, `after` clauses, timers, reminders or tasks, nor for other nodes to handle the messages
+/// that they have received.
 inline Idling idle(std::source_location where = std::source_location::current())
 {
     return Idling(where);
 }
 
-// Until the program is told to end (SIGINT, SIGTERM) or a root supervisor has failed.
+/// Returns an awaitable that completes when the program receives SIGINT or SIGTERM, or when a root
+/// supervisor has failed.
 inline Running run()
 {
     return Running();
 }
 
-// The names of the nodes a program runs on. Without options for a cluster it is one node, `local`.
+/// Returns the names of the active nodes. Without `--cluster` the only node is `local`.
 List<String> nodes();
 
+/// Returns the name of this node, or `local` without `--cluster`.
 String here();
-// The actor, which is on this node, gets `Up` for each member and then every change, until it ends.
+/// Subscribes `actor`, which must be on this node, to membership events. The actor first receives
+/// `Up` for each active member, and then every change until it ends.
 void watch(ActorRef<ClusterEvent> const& actor);
 
-// The node of an actor, or the one that a grain's messages go to; it does not wake the grain.
-// Nothing if that node is gone, or cannot be found out within five seconds.
+/// Returns the name of the node that hosts `actor`, without activating a grain. Returns `none` if
+/// that node is gone or cannot be determined within five seconds.
 template <class M> Task<Option<String>> node_of(ActorRef<M> const& actor)
 {
     return detail::node_of(actor.address());
 }
 
-// Moves the grain to that node, where it keeps its key and its state. It stays if it is there.
-// Fails with `unknown_node`, `not_capable`, `cannot_move` (no grain, or one whose state is not all
-// stored) or `busy`, and is usable in every case. A grain that moves itself does so after its turn.
+/// Migrates `grain`, with its key and state, to `node`. Does nothing if it is already there. A
+/// grain that migrates itself does so after its current turn.
+/// Fails with `unknown_node`, `not_capable`, `cannot_move` (the actor is not a grain, or not all of
+/// its state is stored) or `busy`. The grain remains usable after any of these errors.
 template <class M> Task<Result<void, Error>> migrate(ActorRef<M> const& grain, String const& node)
 {
     return detail::migrate(grain.address(), node);
 }
 
-// The supervisors with their children, then all other actors, each with its state, one a line.
+/// Returns a description of this node's actors and their states, one per line: first the
+/// supervisors with their children, then all other actors.
 String tree();
 
-// Puts the grains to sleep whose idle time-out will be over at `now` (or at so many milliseconds
-// since 1970): a test need not wait for it.
+/// Deactivates the grains whose idle timeout will have expired at `now`, so that a test does not
+/// have to wait for the timeout.
 void sweep(Timestamp now);
+/// Calls `sweep` with a time in milliseconds since 1970.
 void sweep(std::int64_t now_ms);
 
 } // namespace cluster

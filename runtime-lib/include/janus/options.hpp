@@ -1,8 +1,7 @@
 #pragma once
-// Options: what every Janus program takes on its command line and in its environment and in
-// janus.toml (`--workers 2`, `JANUS_WORKERS=2`, `workers = 2`; the first wins). The runtime reads
-// options up to the first positional argument or `--`; the rest is the program's own. Used before
-// any thread starts.
+// The options that every Janus program accepts. Each comes from the command line (`--workers 2`),
+// else from the environment (`JANUS_WORKERS=2`), else from janus.toml (`workers = 2`). The runtime
+// reads arguments up to the first positional argument or `--`; the rest belong to the program.
 
 #include <string>
 
@@ -13,43 +12,53 @@
 
 namespace janus {
 
-// See docs/guides/cluster.md.
+/// Configures a node as a member of a cluster. See docs/guides/cluster.md.
 struct ClusterOptions {
-    // Empty: the node is alone, and the rest says nothing.
+    /// The cluster's name. If it is empty, the node runs alone and the other fields are ignored.
     std::string name;
-    // Empty: the host's name and a number.
+    /// This node's name. If it is empty, the node uses its host name and the first free number.
     std::string node;
+    /// A label that `janusc cluster nodes` shows. It does not affect placement.
     std::string zone;
-    // `host:port`. Empty: 127.0.0.1:0 with a file as store, else [::]:7470.
+    /// The `host:port` on which the node accepts other nodes. The default is `127.0.0.1:0` if the
+    /// store is a file, and `[::]:7470` otherwise.
     std::string listen;
+    /// The `host:port` at which other nodes reach this node. The default is derived from `listen`.
     std::string advertise;
-    // A folder with ca.pem, node.pem and node.key, or with ca.crt, tls.crt and tls.key.
+    /// A folder with ca.pem, node.pem and node.key, or with ca.crt, tls.crt and tls.key. If it is
+    /// empty, the nodes communicate without TLS.
     std::string tls;
-    // Do without, although other machines can connect.
+    /// Allows the node to listen without TLS on an address that other machines can reach.
     bool insecure = false;
-    // Host grains, and do not run `main`.
+    /// Makes `run_program` only host grains, without running `main`.
     bool serve = false;
-    // For `@requires`, besides what the node finds by itself.
+    /// The capabilities for `@requires`, in addition to those that the node detects by itself.
     List<String> offers;
+    /// The time limit for migrating grains away at shutdown, including `drain_delay`.
     Duration drain = seconds(25);
+    /// How long the node keeps running normally after a signal has made `/readyz` fail.
     Duration drain_delay;
     Duration store_grace_period = seconds(120);
 };
 
+/// Configures an `ActorSystem`. Every field has a usable default.
 struct Options {
-    // The program's name in messages and in the default store's path.
+    /// The program's name, which appears in messages and in the path of the default store.
     std::string program = "janus";
-    // 0: as many as there are processors.
+    /// The number of threads that run actors, or 0 for one per CPU.
     unsigned workers = 0;
-    // A path, "memory", or empty: `$XDG_STATE_HOME/janus/<program>/store.db`.
+    /// A file path, a PostgreSQL URL or `memory`. If it is empty, the store is
+    /// `$XDG_STATE_HOME/janus/<program>/store.db`.
     std::string store;
+    /// The least severe level that is logged.
     LogLevel log_level = LogLevel::info;
+    /// Whether each log line is a JSON object instead of plain text.
     bool logs_json = false;
-    // After this time a worker that makes no progress is replaced.
+    /// How long a worker may make no progress before it is replaced.
     Duration stuck_after = seconds(30);
-    // How long each actor may take to stop.
+    /// How long each actor may take to stop.
     Duration shutdown = seconds(5);
-    // Count what each actor does; `ActorSystem::tree` shows it.
+    /// Whether to collect the per-actor counters that `ActorSystem::tree` shows.
     bool observe = false;
     /// The `host:port` that serves /livez, /readyz and /metrics. If it is empty, there is none.
     std::string admin;
@@ -58,15 +67,20 @@ struct Options {
     List<String> trusted_proxies;
     /// Whether those proxies write the `Forwarded` header instead of the `X-Forwarded-` headers.
     bool uses_forwarded_header = false;
+    /// The options for running in a cluster.
     ClusterOptions cluster;
-    // `ActorSystem::end_on_signals` from before it joins: a member must not end without a drain.
+    /// Whether the constructor calls `ActorSystem::end_on_signals`. It does so before the node
+    /// joins its cluster, so that a signal cannot end a member without a drain.
     bool ends_on_signals = false;
-    // The words after the options: `janus::args()`.
+    /// The arguments after the runtime's options, which `janus::args()` returns.
     List<String> arguments;
 
-    // `--help` and `--version` print and end the process with 0; a wrong option ends it with 2 and
-    // a message on standard error. The program's name is the last part of `argv[0]`.
+    /// Reads the options from the command line, the environment and janus.toml. The program's name
+    /// is the last component of `argv[0]`. Call it before starting any thread.
+    /// `--help`, `--version` and `--print-config` print their output and exit with 0. An invalid
+    /// option prints a message to standard error and exits with 2.
     static Options from_command_line(int argc, char const* const* argv);
+    /// Reads the options like the other overload, but takes the program's name from `program`.
     static Options from_command_line(int argc, char const* const* argv, std::string program);
 };
 

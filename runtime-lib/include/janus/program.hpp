@@ -1,8 +1,5 @@
 #pragma once
-// run_program: the `main` of a generated program. It reads the runtime's command line, starts the
-// system, runs the program's own main function on it, stops everything in order and yields the exit
-// code: main's integer, 0, or 1 for an uncaught error, a panic or a root supervisor that gave up; 2
-// for a wrong command line or an unusable store. Called once, on the process's first thread.
+// The entry point of a generated program.
 
 #include <cstdint>
 #include <functional>
@@ -23,7 +20,8 @@ namespace detail {
 int run_main(int argc, char const* const* argv, std::string_view name,
              std::function<std::int64_t(ActorSystem&)> const& run);
 
-// The exit code of what main returned. An error is thrown, with the place it was made at.
+// Converts the result of `main` to an exit code. An error is thrown as an EscapedError that carries
+// the location where the error was created.
 template <class T> std::int64_t exit_code_of(T&& returned)
 {
     using R = std::remove_cvref_t<T>;
@@ -41,7 +39,7 @@ template <class T> std::int64_t exit_code_of(T&& returned)
     }
 }
 
-// A function that runs `main` on a system and gives its exit code.
+// Returns a function that runs `main` on an actor system and returns its exit code.
 template <class Main> auto main_function(Main main)
 {
     return [main](ActorSystem& system) -> std::int64_t {
@@ -55,12 +53,13 @@ template <class Main> auto main_function(Main main)
     };
 }
 
-// Reports the exception on its way and ends the program.
+// Reports the exception that is being handled, and exits with 1.
 [[noreturn]] void fail_before_main() noexcept;
 
 } // namespace detail
 
-// Makes a module-level value. A panic there ends the program as one in `main` does.
+/// Used by generated code. Returns `make()` as the initial value of a module-level variable. A
+/// panic in `make` ends the program like a panic in `main`.
 template <class T> T first_value(T (*make)())
 {
     try {
@@ -70,14 +69,21 @@ template <class T> T first_value(T (*make)())
     }
 }
 
-// The functions of C++ a module may call that are not marked `@simulable`, as a variable of its
-// source. A program that has some is not simulated.
+/// Used by generated code. A module defines a variable of this class to register the C++ functions
+/// that it may call and that are not marked `@simulable`. `--sim` refuses to run such a program.
 class NotSimulable {
 public:
+    /// Registers the names, which must stay valid for the life of the program.
     explicit NotSimulable(std::initializer_list<std::string_view> functions);
 };
 
-// `main` returns nothing, an integer, a Result or a Task of these.
+/// Reads the options, starts an actor system, runs `main` on it and shuts the system down. `main`
+/// returns nothing, an integer, a `Result`, or a `Task` of one of these. `name` is the program's
+/// name; if it is empty or "main", the name of the executable is used.
+///
+/// Returns the exit code: the integer that `main` returned, or else 0; 1 after an uncaught error, a
+/// panic or the failure of a root supervisor; 2 for an invalid command line, an unusable store or a
+/// cluster that cannot be joined. Call it once, on the process's main thread.
 template <class Main>
 int run_program(int argc, char const* const* argv, std::string_view name, Main main)
 {

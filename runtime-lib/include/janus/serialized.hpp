@@ -1,7 +1,6 @@
 #pragma once
-// Serialized<T>: a value of a C++ class that has Boost.Serialization's `serialize`, as a field of a
-// grain or of a message. It is Janus's `@serializable extern type`. Copies are independent, and may
-// live in different threads if copies of a T may.
+// Serialized<T> lets a C++ class that supports Boost.Serialization be a field of a grain or of a
+// message. It implements Janus's `@serializable extern type`.
 
 #include <cstddef>
 #include <string>
@@ -72,11 +71,13 @@ inline constexpr WireType wire_type<ArchivedValue>{
 
 } // namespace detail
 
+/// Used by the runtime's codec to store and load a `Serialized<T>`.
 template <> void StateWriter::write_body(detail::ArchivedValue const& value);
 template <> void StateReader::read_body(std::string_view body, detail::ArchivedValue& value);
 
-/// Holds a `T`, and is stored and sent as what an OutputArchive makes of it. It converts from and
-/// to `T`, so a C++ function takes and returns the class itself.
+/// Holds a `T` that is stored and sent in its `OutputArchive` encoding. It converts from and to
+/// `T`, so a C++ function can take and return the class itself. Copies are independent, and
+/// different threads may use them if that is safe for copies of a `T`.
 template <class T> class Serialized {
     static_assert(std::is_default_constructible_v<T> && std::is_copy_constructible_v<T>,
                   "a @serializable type needs a public default constructor and a copy constructor");
@@ -91,7 +92,7 @@ public:
     /// Holds `value`.
     Serialized(T value) : archived_(std::move(value)) {}
 
-    /// These give access to the held value.
+    /// Returns the held value. The following operators do so too.
     operator T&() { return archived_.value; }
     operator T const&() const { return archived_.value; }
     T& operator*() { return archived_.value; }
@@ -106,7 +107,7 @@ public:
     {
         return a.archived_ == b.archived_;
     }
-    /// Describes the value to the runtime.
+    /// Used by the runtime's codec.
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp<detail::ArchivedValue>("archive", archived_);

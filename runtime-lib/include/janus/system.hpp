@@ -1,7 +1,5 @@
 #pragma once
-// ActorSystem: the actors of one node, for hand-written C++. It starts its threads when it is made
-// and stops every actor in reverse order of starting when it is stopped or destroyed. All members
-// may be called on any thread that is not one of its own.
+// ActorSystem is the entry point for hand-written C++ that runs actors.
 
 #include <memory>
 #include <string_view>
@@ -26,22 +24,27 @@ class Node;
 
 } // namespace detail
 
+/// Owns the actors, grains and threads of one node. Its members may be called on any thread that
+/// does not belong to the system; code in an actor uses the free functions instead.
 class ActorSystem {
 public:
-    // With `options.cluster` it waits until it is a member; throws ClusterError and StoreError.
-    // It also throws ClusterError if it cannot listen on `options.admin`.
+    /// Starts the system's threads. If `options.cluster` names a cluster, blocks until the node is
+    /// a member. Throws `ClusterError` if the node cannot join or cannot listen on `options.admin`,
+    /// and `StoreError` if a member cannot open its store.
     explicit ActorSystem(Options options = {}, Seams seams = {});
+    /// Calls `stop` and releases the system's resources.
     ~ActorSystem();
     ActorSystem(ActorSystem const&) = delete;
     ActorSystem& operator=(ActorSystem const&) = delete;
 
+    /// Starts an unsupervised actor of class `T` with `arguments`, and returns its `ActorRef`.
     template <ActorClass T, class... Arguments> auto spawn(Arguments&&... arguments)
     {
         return detail::spawn_in<T>(runtime(), std::forward<Arguments>(arguments)...);
     }
 
-    // A root supervisor; blocks until its children have started. One whose children did not start
-    // is not alive.
+    /// Starts a root supervisor of class `S` and blocks until its children have started. If they
+    /// fail to start, the returned supervisor is not alive.
     template <class S, class... Arguments> SupervisorRef start(Arguments&&... arguments)
     {
         std::tuple<std::decay_t<Arguments>...> kept(std::forward<Arguments>(arguments)...);
@@ -56,39 +59,48 @@ public:
         });
     }
 
-    // A grain by its key; its first message activates it.
+    /// Returns a reference to the grain of class `T` whose key consists of `parts`. The grain is
+    /// activated by its first message.
     template <class T, class... Parts> auto grain(Parts&&... parts)
     {
         return detail::grain_in<T>(runtime(), std::forward<Parts>(parts)...);
     }
 
-    // Runs a function on the system, as `main` of a generated program runs, and yields what it
-    // returns; a task is awaited. Blocks. An exception that leaves it is thrown again here.
+    /// Runs `function` on the system, like the `main` of a generated program, and blocks until it
+    /// has finished. Returns its result; a `Task` is awaited first. Rethrows any exception that
+    /// escapes from the function.
     template <class F> auto run(F function)
     {
         return detail::run_on(runtime(), std::move(function));
     }
 
-    // From now on SIGINT and SIGTERM end `cluster::run()`; a function under `run` that is elsewhere
-    // is ended, and `run` throws EscapedError with `Cancelled`. A second signal ends the process.
-    // SIGUSR1 prints the tree, and an exhausted stack is reported before the process dies of it.
+    /// Installs signal handlers. SIGINT and SIGTERM then complete `cluster::run()`. A function
+    /// under `run` that is waiting for anything else is cancelled, and `run` throws an
+    /// `EscapedError` with `Cancelled`. A second signal ends the process. SIGUSR1 prints the tree,
+    /// and a stack overflow is reported before the process dies.
     void end_on_signals();
-    // Stops every actor, the youngest first; each has the time of `--shutdown` for what is queued
-    // and for its on_stop. In a cluster its grains move away first. Idempotent.
+    /// Stops all actors in the reverse order of their starts, and blocks until they have ended.
+    /// Each has `Options::shutdown` for its queued messages and its `on_stop`. A member of a
+    /// cluster first migrates its grains away. Further calls do nothing.
     void stop();
-    // All there is: supervisors with their children, then other actors, each with its state, one a
-    // line. `print_tree` writes that to standard error.
+    /// Returns a description of all actors and their states, one per line: first the supervisors
+    /// with their children, then the other actors.
     String tree() const;
+    /// Writes `tree()` to standard error.
     void print_tree() const;
-    // Nothing unless `Options::observe` is set, and once the actor is gone.
+    /// Returns the actor's counters, or `none` if `Options::observe` is off or the actor has ended.
     Option<ActorCounts> counts(Pid actor) const;
-    // 1 once a root supervisor has given up, else 0.
+    /// Returns 1 if a root supervisor has given up, and 0 otherwise.
     int exit_code() const;
-    // After `stop`: some actor did not end its turn. Its thread may still use whatever there is.
+    /// Returns whether `stop` abandoned a thread because an actor never finished its turn. Such a
+    /// thread may still access any object, so end the process without running destructors.
     bool has_lost_threads() const;
 
+    /// Returns the options with which the system was created.
     Options const& options() const;
+    /// Used by generated code and by the runtime itself.
     detail::Runtime& runtime();
+    /// Used by the runtime itself.
     detail::Node& node() { return *node_; }
 
 private:

@@ -1,8 +1,6 @@
 #pragma once
-// `test` blocks: each module registers its tests before main starts; run_tests, the main of a
-// program built by `janusc test`, runs them one after the other. Each test has an actor system of
-// its own and fails by a panic or an escaping error, with the place it happened at. The exit code
-// is 0 if all passed, else 1; 2 for a wrong command line. Called once, on the first thread.
+// Support for `test` blocks. Each module registers its tests before `main` starts, and `run_tests`
+// is the entry point of a program that `janusc test` builds.
 
 #include <cstdint>
 #include <functional>
@@ -18,14 +16,17 @@
 
 namespace janus {
 
+/// Describes one `test` block. The strings must stay valid for the life of the program.
 struct TestCase {
-    std::string_view title;
-    std::string_view file;
-    unsigned line = 0;
-    // Runs the test to its end; throws what failed it.
+    std::string_view title; ///< The name of the test.
+    std::string_view file;  ///< The source file that contains the test.
+    unsigned line = 0;      ///< The line on which the test begins.
+    /// Runs the test to completion, and throws if the test fails.
     std::function<void(ActorSystem&)> body;
 };
 
+/// Returns a test that runs `function` with `ActorSystem::run`. The test fails if the function
+/// panics, throws or returns an error.
 template <class Function>
 TestCase test_case(std::string_view title, std::string_view file, unsigned line, Function function)
 {
@@ -33,9 +34,10 @@ TestCase test_case(std::string_view title, std::string_view file, unsigned line,
             [function](ActorSystem& system) { detail::exit_code_of(system.run(function)); }};
 }
 
-// The tests of one module, as a variable of its source. Modules with lower numbers run first.
+/// Used by generated code. A module defines a variable of this class to register its tests.
 class RegisteredTests {
 public:
+    /// Registers `tests`. Modules with a lower `number` run first.
     RegisteredTests(unsigned number, std::initializer_list<TestCase> tests);
 };
 
@@ -43,24 +45,27 @@ namespace detail {
 
 using MainFunction = std::function<std::int64_t(ActorSystem&)>;
 
-// `main` is empty if the program has none.
+// `main` is empty if the program has no main function.
 int run_tests(int argc, char const* const* argv, std::string_view name, MainFunction const& main);
 
 } // namespace detail
 
+/// Runs the registered tests one after the other, each on a new actor system, and prints the
+/// results. `name` is the program's name. Returns 0 if all tests passed and 1 otherwise; an invalid
+/// command line exits with 2. Call it once, on the process's main thread.
 inline int run_tests(int argc, char const* const* argv, std::string_view name)
 {
     return detail::run_tests(argc, argv, name, {});
 }
 
-// For a program that also has a main; a simulation without tests runs that.
+/// Runs the tests like the other overload. If there are none, `--sim` simulates `main` instead.
 template <class Main>
 int run_tests(int argc, char const* const* argv, std::string_view name, Main main)
 {
     return detail::run_tests(argc, argv, name, detail::main_function(main));
 }
 
-// `assert(a == b)` in a test.
+/// Used by generated code. Panics with both operands when `assert(a == b)` fails in a test.
 template <class Left, class Right>
 [[noreturn]] void comparison_failed(std::string_view text, Left const& left, Right const& right,
                                     std::source_location where = std::source_location::current())
