@@ -15,10 +15,10 @@ namespace janus::detail {
 
 namespace {
 
-// Milliseconds; more than anybody waits.
+// Caps a received timeout so that the deadline cannot overflow.
 constexpr std::int64_t max_wait_milliseconds = std::int64_t{1} << 50;
 
-// What else the envelope holds: who asks with this message, and how long.
+// If the message is a request, writes which call it belongs to and how much time is left.
 void write_request(ValueWriter& writer, Envelope const& envelope, ReferenceTable& table)
 {
     ReplySlot* const slot = request_slot(envelope.slot);
@@ -49,7 +49,8 @@ void read_request(ValueReader& reader, Envelope& envelope, ReferenceTable& table
     }
     ReplySlot* slot = reader.calls()[place - 1].slot;
     if (acknowledged) {
-        // The envelope holds a sending copy, else a share of who handles the request.
+        // The low bit marks an acknowledged request, whose envelope holds a sender reference.
+        // Otherwise the envelope holds an owner reference for the handler.
         slot = reader.open_call(place - 1, reply_wire_type<void>);
         envelope.slot = reinterpret_cast<std::uintptr_t>(slot) | (slot != nullptr ? 1 : 0);
     } else if (slot != nullptr) {
@@ -62,7 +63,7 @@ void read_request(ValueReader& reader, Envelope& envelope, ReferenceTable& table
     }
 }
 
-// An envelope with a message of defaults; null if these panic.
+// Returns an envelope with a default message, or null if computing a default value panics.
 Envelope* make_default(WireMessage const& type)
 {
     PayloadOperations const& payload = type.payload;
@@ -125,7 +126,7 @@ DecodedMessage decode_message(std::string_view bytes, WireMessage const& type,
     auto const request =
         std::ranges::find(reader.calls(), request_slot(envelope->slot), &ValueReader::Call::slot);
     std::uint64_t const call = request != reader.calls().end() ? request->number : 0;
-    // Those in fields that this program does not know.
+    // Fail the calls whose `Reply` is in a field that this program does not know.
     reader.drop_calls(AskError{AskError::NoReply{}});
     return {envelope, {}, call};
 }

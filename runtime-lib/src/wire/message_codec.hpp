@@ -1,8 +1,8 @@
 #pragma once
-// Messages as bytes, and back. The encoding is that of states: fields by name, so that unknown ones
-// are skipped and missing ones keep their defaults. Decoding foreign bytes is safe: it neither
-// crashes nor allocates more than a small multiple of their size. Any thread; the envelope belongs
-// to the caller.
+// Encodes and decodes messages. As in stored state, fields are identified by name, so unknown
+// fields are skipped and missing fields keep their defaults. Decoding untrusted bytes neither
+// crashes nor allocates more than a small multiple of their size. These functions may be called on
+// any thread that owns the envelope.
 
 #include <cstdint>
 #include <string>
@@ -20,31 +20,31 @@ namespace janus::detail {
 class ReferenceTable;
 
 struct EncodedMessage {
-    // Null if the message cannot travel; `reason` then says why, and the caller drops the envelope
-    // with `Unhandled`.
+    // Null if the message cannot be sent. In that case `reason` explains why, and the caller drops
+    // the envelope with `Unhandled`.
     WireMessage const* type = nullptr;
     std::string bytes;
-    // Who waits for answers, in the message itself or for its acknowledgement. Keep each until its
-    // answer comes or the other node is lost.
+    // The callers that wait for a reply, through a `Reply` field or for the message's
+    // acknowledgement. Keep each call until its reply arrives or the other node is lost.
     std::vector<RemoteCall> calls;
     std::string reason;
 };
 
-// The envelope stays as it is, and is to be dropped once the message is on its way: then nobody
-// else can answer its request but the other node.
+// Leaves the envelope unchanged. Drop it once the message has been sent, so that only the other
+// node can reply to its request.
 EncodedMessage encode_message(Envelope& envelope, ReferenceTable& table);
 
 struct DecodedMessage {
-    Envelope* envelope = nullptr; // to be posted; null if it was refused
-    std::string reason;           // why
-    std::uint64_t call = 0;       // if it is a request
+    Envelope* envelope = nullptr; // ready to be posted; null if the message was refused
+    std::string reason;           // why the message was refused
+    std::uint64_t call = 0;       // the call's number if the message is a request
 };
 
-// A refused message answers its callers by itself: `Unhandled`.
+// If the message is refused, its calls are failed with `Unhandled`.
 DecodedMessage decode_message(std::string_view bytes, WireMessage const& type,
                               ReferenceTable& table);
 
-// For a message that nobody can decode or get: answers its callers.
+// Fails all calls in a message that cannot be decoded or delivered.
 void refuse_message(std::string_view bytes, AskError const& error, ReferenceTable& table);
 
 } // namespace janus::detail

@@ -12,7 +12,7 @@ namespace janus {
 
 namespace {
 
-// Constant, so that it is there before the first constructor runs.
+// Constant initialization makes the list usable before the first static constructor runs.
 constinit std::atomic<WireMessage const*> last_message_type{nullptr};
 
 } // namespace

@@ -1,6 +1,6 @@
 #pragma once
-// The messages that this program can get from other nodes: all that its modules declare. Any thread
-// may ask; types are added before `main`.
+// The registry of the message types that this program can receive from other nodes, which are all
+// that its modules declare. Types register before `main`, and any thread may look them up.
 
 #include <cstdint>
 #include <string>
@@ -11,10 +11,10 @@
 
 namespace janus::detail {
 
-// Null if the program does not know the type, or only other revisions of it.
+// Returns null if the program does not know this revision of the type.
 WireMessage const* find_message_type(std::string_view name, std::uint32_t revision) noexcept;
 
-// For the log.
+// Returns a description of the type for the log.
 std::string message_type_text(std::string_view name, std::uint32_t revision);
 
 struct MessageTypeEntry {
@@ -25,9 +25,9 @@ struct MessageTypeEntry {
     friend bool operator==(MessageTypeEntry const&, MessageTypeEntry const&) = default;
 };
 
-// By name and revision. Made at the first call, which takes a while.
+// Returns all types, sorted by name and revision. The first call builds the list and is slow.
 std::vector<MessageTypeEntry> const& message_type_list();
-// Of that list: the same on all nodes that run the same program.
+// Returns a hash of `message_type_list()`, which is equal on all nodes that run the same program.
 std::uint64_t message_type_digest();
 
 } // namespace janus::detail

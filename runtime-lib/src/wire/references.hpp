@@ -1,8 +1,8 @@
 #pragma once
-// ReferenceTable: what the way to one other node knows of references. Actors and callers cannot
-// travel; a message names them instead, and the table of either side knows who is meant. The codec
-// calls it while it encodes or decodes, on the same thread; `send_reply` on any thread. A table
-// outlives all replies that were decoded with it.
+// ReferenceTable translates the references in messages to and from one other node. Actors and
+// callers cannot be sent, so a message contains names that the table on each side resolves. The
+// codec calls the table on the thread that encodes or decodes, but `send_reply` may be called on
+// any thread. A table outlives every `Reply` that was decoded with it.
 
 #include <atomic>
 #include <cstdint>
@@ -17,12 +17,13 @@ namespace janus::detail {
 
 struct EncodedReply;
 
-// How a message names an actor.
+// Identifies an actor or a grain on the wire.
 struct ActorName {
     std::uint64_t node = 0;
-    std::uint32_t number = 0; // the Pid's; 0 is nobody
+    std::uint32_t number = 0; // the number of the Pid; 0 for no actor
     std::uint32_t generation = 0;
-    // Of a grain: its stored type and its key. Number and generation are then its node's own.
+    // A grain is identified by its stored type name and its key instead, because its number and
+    // generation are local to each node.
     String type;
     Bytes key;
 
@@ -39,29 +40,29 @@ struct ActorName {
 
 class ReferenceTable {
 public:
-    // As other nodes call it.
+    // Returns the id by which other nodes know this node.
     virtual std::uint64_t this_node() const noexcept = 0;
 
     // -- encoding
-    // From now on the other node may send to the actor. Never called for nobody.
+    // Returns the actor's name and allows the other node to send to it. `actor` is never null.
     virtual ActorName export_actor(Address actor) = 0;
-    // The number for a caller that the message takes along, new for each. The caller itself is in
-    // what `encode_message` gives back.
+    // Returns a new number for a call in the message. `encode_message` returns the call itself.
     virtual std::uint64_t new_call() = 0;
 
     // -- decoding
-    // The local address on the node where the actor lives, else the way there. Nobody if there is
-    // no such actor, or if it does not take all messages of `protocols`: the name is foreign input.
+    // Returns the actor's address if it is local, and otherwise an address that leads to its node.
+    // Because the name is untrusted, the result is null if there is no such actor or if it does not
+    // accept all of `protocols`.
     virtual Address import_actor(ActorName const& name, Protocols const& protocols) = 0;
-    // The answer to a call that the other node has numbered. Exactly one for each call of a message
-    // that was decoded or refused, also if its last reply died unanswered. May come during the
-    // decoding.
+    // Sends the reply to a call that the other node has numbered. It is called exactly once for
+    // each call in a decoded or refused message, even if the last `Reply` is dropped unused, and it
+    // may be called during decoding.
     virtual void send_reply(std::uint64_t call, EncodedReply reply) noexcept = 0;
 
-    // By the clock that deadlines of requests are counted on, see `Scheduler`.
+    // Returns the time on the clock that request deadlines use; see `Scheduler`.
     virtual std::int64_t elapsed_milliseconds() noexcept = 0;
 
-    // Calls of the other node that were decoded and are not answered yet.
+    // The number of decoded calls from the other node that have no reply yet.
     std::atomic<std::size_t> open_callers{0};
 
 protected:

@@ -17,7 +17,7 @@ bool RemoteCall::reply(std::string_view bytes, ReferenceTable& table)
         fail(*std::move(error));
         return true;
     }
-    // Else somebody else was faster: the caller may have the answer of another copy.
+    // The slot may already have been completed through another copy of the `Reply`.
     if (begin_reply(*slot_)) {
         if (type_->begin != nullptr && reader.expect(wire_field::content)) {
             reader.read_guarded(wire_field::content, type_->begin(*slot_), *type_->content);

@@ -1,7 +1,7 @@
 #pragma once
-// RemoteCall: a caller on this node whose reply went to another one. It holds a sending copy, so
-// the caller gets its answer when the bytes of it come, and `NoReply` if the call is dropped. May
-// move between threads.
+// RemoteCall represents a caller on this node whose `Reply` was sent to another node. It holds a
+// sender reference to the reply slot, so the caller gets `NoReply` if the call is dropped before
+// the reply arrives. It may be moved between threads.
 
 #include <cstdint>
 #include <string>
@@ -19,7 +19,7 @@ class ReferenceTable;
 
 class RemoteCall {
 public:
-    // Adds a sending copy of its own.
+    // Adds a sender reference to `slot`.
     RemoteCall(std::uint64_t number, ReplySlot& slot, ReplyWireType const& type) noexcept
         : number_(number), slot_(&slot), type_(&type)
     {
@@ -42,27 +42,27 @@ public:
         }
     }
 
-    // As the other node calls it.
+    // Returns the number by which the other node refers to this call.
     std::uint64_t number() const noexcept { return number_; }
     ReplySlot const* slot() const noexcept { return slot_; }
-    // Nobody waits for the answer any more.
+    // Returns whether the caller has stopped waiting.
     bool is_abandoned() const noexcept { return slot_->is_abandoned(); }
 
-    // Gives the caller what `send_reply` got on the other node. False if the bytes are no such
-    // answer: the caller then gets `NoReply`.
+    // Decodes the reply that the other node sent, and passes it to the caller. If the bytes are
+    // invalid, returns false and fails the call with `NoReply`.
     bool reply(std::string_view bytes, ReferenceTable& table);
-    // For instance because the other node is lost.
+    // Fails the call, for example because the other node is lost.
     void fail(AskError error) { slot_->operations->fail(*slot_, std::move(error)); }
 
-    bool is_cancelled = false; // the other node was told; set once it moves no more
+    bool is_cancelled = false; // the other node was notified; moves do not preserve this flag
 
 private:
     std::uint64_t number_;
-    ReplySlot* slot_; // null once moved away
+    ReplySlot* slot_; // null in a moved-from object
     ReplyWireType const* type_;
 };
 
-// An answer can hold references and replies, as a message can.
+// Like a message, a reply can contain actor references and further `Reply` values.
 struct EncodedReply {
     std::string bytes;
     std::vector<RemoteCall> calls;

@@ -29,12 +29,12 @@ EncodedReply encode_reply(ReplySlot const& slot, ReplyWireType const& type, Refe
     ValueWriter writer(table);
     writer.field(wire_field::content, const_cast<void*>(value), *type.content);
     writer.write_calls();
-    // An answer that cannot travel is none.
+    // A reply that cannot be encoded becomes the error `NoReply`.
     return writer.failed() ? encode_error(AskError{AskError::NoReply{}}, table)
                            : EncodedReply{writer.take_bytes(), writer.take_calls()};
 }
 
-// Lives until the slot is answered.
+// Sends the reply when the slot is completed, and then deletes itself.
 class RemoteCaller final : public ReplyListener, public Pooled {
 public:
     RemoteCaller(std::uint64_t call, ReplySlot& slot, ReplyWireType const& type,
@@ -64,7 +64,7 @@ private:
 ReplySlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type, ReferenceTable& table)
 {
     ReplySlot* const slot = type.create();
-    begin_sending(*slot, 2); // the waiting end, and the sending copies
+    begin_sending(*slot, 2); // one owner for the waiting end, and one for all senders
     slot->listener = new RemoteCaller(call, *slot, type, table);
     return slot;
 }

@@ -1,6 +1,6 @@
 #pragma once
-// Callers on another node: a reply that came from there answers a slot like any other, and a
-// listener sends the answer on. Any thread.
+// Represents callers on another node. A `Reply` that was received from that node completes an
+// ordinary slot, whose listener sends the result back. These functions may be called on any thread.
 
 #include <cstdint>
 
@@ -11,10 +11,10 @@ namespace janus::detail {
 
 class ReferenceTable;
 
-// Yields the first sending copy. Who handles the request may add an owner.
+// Returns a new slot with one sender reference. The request's handler may add an owner reference.
 ReplySlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type, ReferenceTable& table);
 
-// For a call without a slot.
+// Fails a call for which no slot was opened.
 void send_error(std::uint64_t call, AskError const& error, ReferenceTable& table);
 
 } // namespace janus::detail

@@ -25,7 +25,7 @@ void TypeHash::add(std::uint64_t number)
 
 namespace {
 
-// Goes through a value of defaults, and makes each part that it could have.
+// Traverses a default value, and constructs and hashes every part that the value could have.
 class TypeWalk final : public PartVisitor {
 public:
     void field(std::string_view name, void* value, WireType const& type) override
@@ -34,7 +34,7 @@ public:
         element(value, type);
     }
 
-    // False: the parts are only looked at.
+    // Always returns false, so that the parts are discarded after they have been hashed.
     bool element(void* value, WireType const& type) override
     {
         hash.add(static_cast<std::uint64_t>(type.form));
@@ -107,7 +107,7 @@ private:
     std::vector<WireType const*> path_;
 };
 
-// A message of defaults, outside of an envelope.
+// Owns a default message outside of an envelope.
 class DefaultMessage {
 public:
     explicit DefaultMessage(WireMessage const& type)
@@ -135,7 +135,8 @@ std::uint64_t hash_of_fields(WireMessage const& type)
         DefaultMessage const message(type);
         walk.element(message.place(), type.type);
     } catch (...) {
-        // A default panics, on every node at the same field.
+        // A default value panicked. The hash is still stable, because that happens at the same
+        // field on every node.
         walk.hash.add("panics");
     }
     return walk.hash.value();

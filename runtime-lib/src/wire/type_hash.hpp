@@ -1,6 +1,6 @@
 #pragma once
-// A hash of how a message looks on the wire: its cases, the names and types of its fields, and of
-// all that they hold. The same on every machine. Any thread.
+// Hashes the wire layout of a message type: its cases and the names and types of its fields,
+// recursively. The hash is the same on every machine. It may be computed on any thread.
 
 #include <cstdint>
 #include <string_view>
@@ -11,6 +11,7 @@ class WireMessage;
 
 namespace janus::detail {
 
+// A 64-bit FNV-1a hash.
 class TypeHash {
 public:
     void add(std::string_view text);

@@ -19,8 +19,8 @@ namespace {
 
 constexpr std::string_view cannot_travel = "holds something that cannot leave its node";
 
-// Records of defaults and lists of nulls are larger in memory than on the wire; a stranger may not
-// use that to fill the memory of a node.
+// Records of defaults and lists of nulls are larger in memory than on the wire. These limits keep
+// an attacker from using that to exhaust a node's memory.
 constexpr std::size_t memory_per_byte = 64;
 constexpr std::size_t base_memory_allowance = std::size_t{1} << 20;
 
@@ -39,7 +39,7 @@ template <class T> bool store_number(void* place, WireKind kind, u128 read)
     return fits<T>(number) && store(place, static_cast<T>(number));
 }
 
-// False if it does not fit.
+// Returns false if the number does not fit the type.
 bool store_integer(void* place, WireType const& type, WireKind kind, u128 read)
 {
     bool const is_signed = type.kind == WireKind::signed_number;
@@ -62,7 +62,7 @@ bool store_integer(void* place, WireType const& type, WireKind kind, u128 read)
     }
 }
 
-// Looks for empty boxes: an absent field must not leave one behind.
+// Looks for empty boxes, because a missing field must not leave a box without a value.
 class BoxCheck final : public PartVisitor {
 public:
     void field(std::string_view, void* value, WireType const& type) override
@@ -126,7 +126,8 @@ void ValueReader::charge(std::size_t bytes)
     return true;
 }
 
-// Fields normally come in the order they are asked for; else it begins at the front again.
+// Fields usually appear in the order in which they are requested, so the search continues after the
+// last field and then wraps around.
 [[gnu::always_inline]] inline bool ValueReader::find(std::uint32_t tag, Field& found)
 {
     std::size_t const begun = rest_.rest().size();
@@ -271,7 +272,7 @@ void ValueReader::read_counted(std::string_view body, void* value, WireType cons
     }
 }
 
-// The content comes to `element`.
+// `type.make` calls back `element`, which reads the content.
 void ValueReader::read_content(WireKind kind, ByteCursor& from, void* value, WireType const& type)
 {
     if (type.make == nullptr) {
@@ -299,7 +300,7 @@ bool ValueReader::element(void* value, WireType const& type)
 void ValueReader::read_option(WireKind kind, ByteCursor& from, void* value, WireType const& type)
 {
     if (kind == WireKind::null) {
-        // It may have begun with a default.
+        // Clear the option, because its default may be a value.
         if (type.make != nullptr) {
             type.make(value, no_part, *this);
         }
@@ -315,7 +316,8 @@ void ValueReader::read_option(WireKind kind, ByteCursor& from, void* value, Wire
     read_content(kind, from, value, type);
 }
 
-// Every element takes at least one byte, so a count beyond the rest is refused before it costs.
+// Every element takes at least one byte, so a count above the remaining size is refused before
+// anything is allocated.
 void ValueReader::read_sequence(std::string_view body, void* value, WireType const& type)
 {
     ByteCursor from(body);
@@ -328,7 +330,7 @@ void ValueReader::read_sequence(std::string_view body, void* value, WireType con
         return fail("is damaged");
     }
     if (type.form == WireForm::sequence) {
-        type.make(value, no_part, *this); // it may have begun with defaults
+        type.make(value, no_part, *this); // remove any default elements
     } else if (type.count(value) != count) {
         return fail("has a different length");
     }
@@ -443,7 +445,7 @@ ReplySlot* ValueReader::open_call(std::size_t place, ReplyWireType const& type)
     return call.slot;
 }
 
-// Calls count from 1; 0 answers nobody.
+// `number` is a 1-based index into the calls, or 0 for a `Reply` without a caller.
 void ValueReader::read_reply(u128 number, void* value, ReplyWireType const& reply)
 {
     if (number == 0) {

@@ -1,8 +1,8 @@
 #pragma once
-// ValueReader: reads what ValueWriter wrote, also on a node with another version of the types.
-// Absent fields keep their defaults, unknown ones are skipped. Whatever the bytes are, it neither
-// crashes nor allocates more than a small multiple of their size; `failed()` tells that they were
-// no valid encoding. One thread uses a reader.
+// ValueReader decodes what ValueWriter wrote, even if the two nodes have different versions of the
+// types. Missing fields keep their defaults and unknown fields are skipped. No input makes it crash
+// or allocate more than a small multiple of the input's size; `failed()` reports invalid input. A
+// reader is not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,7 +19,7 @@ class ReferenceTable;
 
 class ValueReader final : public PartVisitor {
 public:
-    // The bytes outlive the reader.
+    // The bytes must outlive the reader.
     ValueReader(std::string_view bytes, ReferenceTable& table);
 
     void field(std::string_view name, void* value, WireType const& type) override;
@@ -29,29 +29,30 @@ public:
         field(name, &value, wire_type<T>);
     }
 
-    // Fails if the field is absent.
+    // Makes the reader fail, and returns false, if the field is missing.
     bool expect(std::string_view name);
-    // A field whose defaults may panic: then it fails.
+    // Reads a field like `field`, but turns a panic in a default value into a failure.
     void read_guarded(std::string_view name, void* value, WireType const& type) noexcept;
 
-    // The callers that replies belong to, each with its slot once a reply was read.
+    // A call in the message. Its slot is set when the first `Reply` that refers to it is read.
     struct Call {
         std::uint64_t number;
         ReplySlot* slot = nullptr;
         ReplyWireType const* type = nullptr;
     };
-    // Before everything else.
+    // Reads the list of calls. Call it before reading any other field.
     void read_calls();
-    // Answers those that no reply belongs to.
+    // Fails the calls for which no `Reply` was read.
     void drop_calls(AskError const& error);
     std::vector<Call> const& calls() const { return calls_; }
-    // A new sending copy; null if there is no such caller, or if it waits for something else.
+    // Returns the call's slot with a new sender reference, or null if there is no such call or it
+    // expects a different type.
     ReplySlot* open_call(std::size_t place, ReplyWireType const& type);
 
     bool failed() const { return !reason_.empty(); }
     void fail(std::string_view reason);
     std::string const& reason() const { return reason_; }
-    // Roughly what the values take beside their own size.
+    // Returns an estimate of the heap memory that the decoded values use, in bytes.
     std::size_t memory() const { return memory_; }
 
 private:
@@ -80,8 +81,8 @@ private:
     ReferenceTable& table_;
     std::vector<Call> calls_;
     std::string reason_;
-    std::string_view record_; // the one being read
-    ByteCursor rest_;         // behind the field found last
+    std::string_view record_; // the record that is being read
+    ByteCursor rest_;         // the bytes after the last field that was found
     ByteCursor* element_from_ = nullptr;
     WireKind element_kind_ = WireKind::null;
     std::size_t memory_ = 0;

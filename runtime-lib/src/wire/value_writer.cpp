@@ -21,7 +21,7 @@ template <class T> T load(void const* place)
     return value;
 }
 
-// As it is written: zigzag if the type has a sign.
+// Returns the integer as it is encoded, which is in zigzag form for a signed type.
 u128 load_integer(void const* place, WireType const& type)
 {
     bool const is_signed = type.kind == WireKind::signed_number;
@@ -200,7 +200,7 @@ void ValueWriter::write_text(std::string_view text)
     bytes_ += text;
 }
 
-// Nobody is an empty record.
+// A null reference is encoded as an empty record.
 void ValueWriter::write_actor(Address actor)
 {
     if (actor.cell != nullptr) {
@@ -215,7 +215,7 @@ void ValueWriter::write_pid(Pid pid)
     write("#2", pid.number);
 }
 
-// The number of the call in the message, from 1 on; 0 answers nobody.
+// Writes the 1-based index of the call, or 0 for a `Reply` without a caller.
 void ValueWriter::write_reply(void const* value, ReplyWireType const& reply)
 {
     ReplySlot* const slot = reply.slot_of(value);

@@ -1,7 +1,7 @@
 #pragma once
-// ValueWriter: writes values of any type as StateWriter would, and references as names from the
-// table. A value that cannot leave its node, nests too deep or grows too large makes it fail. One
-// thread uses a writer.
+// ValueWriter encodes values of any type in the format of StateWriter, and encodes references as
+// names from a ReferenceTable. It fails if a value cannot leave its node, nests too deeply or is
+// too large. A writer is not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -30,20 +30,20 @@ public:
         field(name, const_cast<T*>(&value), wire_type<T>);
     }
 
-    // The place of the caller among `calls`; it is added if it is new.
+    // Returns the index of the slot's call, and adds the call if it is new.
     std::size_t add_call(ReplySlot& slot, ReplyWireType const& type);
     bool has_call(ReplySlot const& slot) const { return places_.contains(&slot); }
 
     bool failed() const { return !reason_.empty(); }
     std::string const& reason() const { return reason_; }
-    // The list of callers, once everything else is written.
+    // Writes the list of calls. Call it after all other fields.
     void write_calls();
     std::string take_bytes() { return std::move(bytes_); }
     std::vector<RemoteCall> take_calls() { return std::move(calls_); }
 
 private:
     void fail(std::string_view reason);
-    // Yields the kind it was written with.
+    // Returns the kind with which the value was encoded.
     WireKind write_value(void const* value, WireType const& type);
     void write_body(void const* value, WireType const& type);
     void write_text(std::string_view text);
@@ -57,7 +57,7 @@ private:
     std::string reason_;
     std::vector<RemoteCall> calls_;
     std::unordered_map<ReplySlot const*, std::size_t> places_; // of the calls
-    WireKind element_kind_ = WireKind::null;                   // of the content written last
+    WireKind element_kind_ = WireKind::null;                   // kind of the last element written
     bool in_sequence_ = false;
     int depth_ = 0;
 };

@@ -1,8 +1,8 @@
 #pragma once
-// WireMessage: how the messages of one type travel between nodes. The module that declares a
-// message defines `type_info<M>::wire` in its source; whoever sends or takes an M refers to it, so
-// no linker leaves it out. Its constructor adds it to the list of types that this program can
-// receive; constants, made before `main`.
+// WireMessage describes how the messages of one type are sent between nodes. The module that
+// declares a message M defines the constant `type_info<M>::wire`, whose constructor adds it to the
+// list of types that this program can receive, before `main` starts. All code that sends or
+// receives an M refers to the constant, so the linker cannot drop it.
 
 #include <cstdint>
 #include <new>
@@ -18,7 +18,7 @@ namespace janus {
 
 class WireMessage {
 public:
-    // Without a name it cannot be received, and hence not sent.
+    // A type without a name cannot be received, and is therefore never sent.
     WireMessage(std::string_view name, std::uint32_t revision,
                 detail::PayloadOperations const& payload, detail::WireType const& type,
                 void (*create)(void* place)) noexcept;
@@ -27,12 +27,12 @@ public:
 
     bool can_travel() const { return !name.empty() && create != nullptr; }
 
-    std::string_view const name; // with its module: "chat.ChatMsg"
+    std::string_view const name; // includes the module, as in "chat.ChatMsg"
     std::uint32_t const revision;
     detail::PayloadOperations const& payload;
     detail::WireType const& type;
-    void (*const create)(void* place); // a message of defaults; null if there is none
-    WireMessage const* const next;     // in the list
+    void (*const create)(void* place); // constructs a default message; may be null
+    WireMessage const* const next;     // the previously registered type
 };
 
 namespace detail {
@@ -42,7 +42,7 @@ template <class M> void create_message(void* place)
     ::new (place) M{};
 }
 
-// Whether `Spelled` can tell the name of a type, that is of an argument of a generic message.
+// Whether `Spelled` can name the type, which may be a type argument of a generic message.
 template <class T>
 inline constexpr bool is_spelled =
     HasTypeInfo<T> || std::is_arithmetic_v<T> || Integer<T> || TextShape<T> || TimeShape<T> ||
@@ -79,7 +79,7 @@ template <class M> constexpr std::string_view message_name()
 
 } // namespace detail
 
-// `wire` of M's `type_info`.
+// Returns the value of `type_info<M>::wire`.
 template <class M> WireMessage wire_message(std::uint32_t revision = 1) noexcept
 {
     void (*create)(void*) = nullptr;

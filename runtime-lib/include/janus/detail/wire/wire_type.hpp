@@ -1,7 +1,7 @@
 #pragma once
-// WireType: what the codec of messages knows of a type, as a constant. One codec reads and writes
-// all types through it, so a message adds only these few functions to a program. What has no wire
-// form (functions, tasks, channels …) has a constant too, which says so. Compile-time only.
+// WireType is a compile-time description of a type for the message codec. A single codec reads and
+// writes all types through these descriptions, so each message adds only a few small functions to a
+// program. Types that cannot be sent, such as functions, tasks and channels, have the form `none`.
 
 #include <cstddef>
 #include <cstdint>
@@ -28,7 +28,7 @@ class PartVisitor;
 enum class WireForm : std::uint8_t {
     none,
     boolean,
-    integer, // also of an enum
+    integer, // also an enum
     floating,
     string,
     bytes,
@@ -39,7 +39,7 @@ enum class WireForm : std::uint8_t {
     sequence, // any collection but an array
     array,
     option,
-    wrapper, // Box, Unique: looks like its content
+    wrapper, // Box or Unique, encoded like its content
     actor,
     reply,
     pid
@@ -47,44 +47,46 @@ enum class WireForm : std::uint8_t {
 
 struct ReplyWireType;
 
-// Not the trait of the library: where a class holds another one of its own, that was asked before
-// the defaults of its fields were known, and keeps its answer.
+// std::is_default_constructible cannot be used here. For a nested class it may be evaluated before
+// the default member initializers are known, and the compiler then caches the wrong result.
 template <class T>
 concept HasDefault = requires
 {
     T{};
 };
 
-// In place of a part: the value becomes empty.
+// Passed to `WireType::make` instead of an index, to make the value empty.
 inline constexpr std::size_t no_part = static_cast<std::size_t>(-1);
 
 struct WireType {
     WireForm form = WireForm::none;
     WireKind kind = WireKind::bytes; // `mixed` if it depends on the value
-    std::uint32_t size = 0;          // in memory
-    // Shows the parts that the value has. It is changed only if the visitor does so.
+    std::uint32_t size = 0;          // sizeof the type
+    // Passes each part of the value to the visitor. The value changes only if the visitor changes
+    // it.
     void (*show)(void const* value, PartVisitor& visitor) = nullptr;
-    // How many parts: of a sum the number of its case, of an enum whether it has a name.
+    // Returns the number of parts. For a sum it returns the index of the current case, and for an
+    // enum 1 if the value has a name and 0 otherwise.
     std::size_t (*count)(void const* value) = nullptr;
-    // Begins a part with its defaults and shows it: an element to add, a content, the fields of a
-    // case. Null if there are no defaults to begin with.
+    // Default-constructs a part (a new element, the content, or the fields of a case) and passes it
+    // to the visitor. It is null if the part has no default value.
     void (*make)(void* value, std::size_t index, PartVisitor& visitor) = nullptr;
     std::span<std::uint32_t const> cases = {}; // the tags of a sum's cases
     WireType const* element = nullptr;
-    Protocols (*protocols)() = nullptr;   // that an actor is known to take
-    ReplyWireType const* reply = nullptr; // that a reply wants
+    Protocols (*protocols)() = nullptr;   // accepted by an actor reference
+    ReplyWireType const* reply = nullptr; // expected by a `Reply`
 };
 
 template <class T> constexpr WireType describe_wire_type();
 template <class T> inline constexpr WireType wire_type = describe_wire_type<T>();
 inline constexpr WireType no_wire_type{};
 
-// An archive that is shown the parts of a value: to write them, or to fill them in.
+// An archive that visits the parts of a value, either to encode them or to fill them in.
 class PartVisitor {
 public:
-    // Of a record, a case or a tuple.
+    // Visits a field of a record, a case or a tuple.
     virtual void field(std::string_view name, void* value, WireType const& type) = 0;
-    // Of a collection, an option or a box. False: this one shall not be kept.
+    // Visits an element of a collection, an option or a box. Returns false to discard the element.
     virtual bool element(void* value, WireType const& type) = 0;
 
     template <class T> PartVisitor& operator&(boost::serialization::nvp<T> const& part)
@@ -112,11 +114,12 @@ protected:
 struct ReplyWireType {
     WireType const* content;
     ReplySlot* (*create)();
-    // Begins an answer with a default value, whose place it gives.
+    // Stores a default value in the slot and returns the address of that value.
     void* (*begin)(ReplySlot& slot);
-    // Of an answered slot: the value, or null and the error.
+    // Returns the value of a completed slot, or returns null and sets `error`.
     void const* (*inspect)(ReplySlot const& slot, AskError const*& error);
-    // Of a `Reply`: its slot or null; another reply in its place, which takes over a sending copy.
+    // `slot_of` returns the slot of a `Reply`, or null. `put` replaces a `Reply` with one that
+    // adopts a sender reference to `slot`.
     ReplySlot* (*slot_of)(void const* reply);
     void (*put)(void* reply, ReplySlot* slot);
 };
@@ -175,7 +178,7 @@ template <class T> void show_fields(T& record, PartVisitor& visitor)
     }
 }
 
-// A case has fields; one of several protocols has a message.
+// The payload is either a case with fields or, in a union of protocols, a whole message.
 template <class T> void show_case(T& payload, PartVisitor& visitor)
 {
     if constexpr (Sum<T>) {
@@ -187,7 +190,7 @@ template <class T> void show_case(T& payload, PartVisitor& visitor)
 
 template <class T> void show_tuple(T& tuple, PartVisitor& visitor)
 {
-    // "#1" is the tag 1 itself.
+    // The name "#1" stands for the literal tag 1.
     char name[] = "#1";
     auto const show = [&](auto& part) {
         visitor.field(name, &part, wire_type<std::remove_cvref_t<decltype(part)>>);
@@ -198,7 +201,7 @@ template <class T> void show_tuple(T& tuple, PartVisitor& visitor)
 
 template <class T> void show_parts(void const* place, PartVisitor& visitor)
 {
-    // `serialize` is one function for both directions and hence not const.
+    // `serialize` serves both reading and writing, so it is not const.
     T const& value = *static_cast<T const*>(place);
     [[maybe_unused]] T& whole = const_cast<T&>(value);
     if constexpr (SequenceShape<T>) {
@@ -324,7 +327,7 @@ constexpr std::array<std::uint32_t, count> tags_of(Names const& names)
 
 template <class T>
 inline constexpr auto case_tags = tags_of<std::size(type_info<T>::cases)>(case_keys<T>());
-// Those of a result and of several protocols count from 1.
+// The cases of a result and of a union of protocols are numbered from 1.
 template <std::size_t count> constexpr std::array<std::uint32_t, count> numbered_tags()
 {
     std::array<std::uint32_t, count> tags{};
