@@ -31,7 +31,7 @@ HttpResponse health_response(std::string const& problem)
     return problem.empty() ? plain_response(200, "ok") : plain_response(503, problem);
 }
 
-// Finds out whether the workers of a node still take turns, by giving them an empty one.
+// Checks that the workers of a node still run turns, by scheduling an empty turn.
 class LivenessCheck {
 public:
     explicit LivenessCheck(Runtime& runtime) : runtime_(runtime) {}
@@ -98,7 +98,7 @@ public:
     }
 
 private:
-    // Runs until the private node stops. The handlers take turns, so they need no lock.
+    // Runs until the private node stops. The handlers run on one strand, so they need no lock.
     Behaviour serve(HttpServer server)
     {
         auto serving =

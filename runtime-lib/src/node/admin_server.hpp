@@ -9,7 +9,7 @@ namespace janus::detail {
 
 class Runtime;
 
-/// An ordinary HTTP server on a private node with one worker (decision 99). It therefore answers
+/// An ordinary HTTP server on a private node with one worker (decision 99). It therefore responds
 /// while the observed node's workers are stuck or its actors are stopping, and it does not keep
 /// that node from becoming idle. Construct and destroy it on a thread that belongs to neither node.
 class AdminServer {

@@ -12,7 +12,8 @@ namespace janus::detail {
 
 namespace {
 
-// Only where the machine can tell for sure; all else is believed.
+// Returns the detected and the declared capabilities. A declared capability is refused only if the
+// platform can tell for certain that it is missing.
 std::set<std::string> verified_offers(List<String> const& said)
 {
     auto const found = platform::found_capabilities();
@@ -72,7 +73,7 @@ Member ClusterMember::describe_self()
         offers = verified_offers(given.offers);
     }
     for (GrainType const* const type : program_grain_types()) {
-        // A simulated machine has everything, unless it says what.
+        // A simulated node offers every capability unless its options list some.
         if (std::ranges::all_of(type->capabilities, [&](std::string_view capability) {
                 return tcp_ != nullptr
                            ? offers.contains(std::string(capability))
@@ -182,7 +183,8 @@ std::string ClusterMember::readiness_problem()
                : "not a member";
 }
 
-// Peers hear of a member before routes do, which then send to it.
+// The peers are updated before the placement, because routes send to a member as soon as they see
+// it.
 void ClusterMember::on_membership_changed(MembershipView const& membership, NodeId self)
 {
     bool const is_new_member = peers_.self() != self;
@@ -192,7 +194,7 @@ void ClusterMember::on_membership_changed(MembershipView const& membership, Node
     }
     auto const before = placement_.membership();
     for (Member const& member : before->members) {
-        // A newcomer that the store has forgotten may apply again under the same number.
+        // A joining node that the store has forgotten may apply again with the same id.
         bool const is_forgotten = is_new_member && membership.find(member.id) == nullptr;
         if (member.is_live() && !membership.is_live(member.id) && member.id != self &&
             !is_forgotten) {
@@ -204,7 +206,7 @@ void ClusterMember::on_membership_changed(MembershipView const& membership, Node
             LockGuard const guard(lock_);
             name_ = member.name;
         } else if (member.is_live()) {
-            // Only then does each know the other.
+            // Two nodes are certain to know each other only when both are active.
             bool const may_dial = membership.is_active(self) && member.status == Member::active;
             peers_.joined(member.id, may_dial ? member.address.to_std() : "");
         }
@@ -228,12 +230,13 @@ void ClusterMember::on_membership_changed(MembershipView const& membership, Node
     }
 }
 
-// A member that was there before this node may have died long ago.
+// Logs a member's new status. A member that is seen for the first time is reported as "listed" and
+// not as "up", because it may have died long ago.
 void ClusterMember::announce(Member const& member, bool is_first_sight)
 {
     std::string const who = fmt::format(
         "cluster: {} '{}'", member.id == peers_.self() ? "this node" : "node", member.name.view());
-    // In a simulation the usual would only hide what the program says.
+    // In a simulation, routine lines would only bury the program's own output.
     LogLevel const usual = tcp_ != nullptr ? LogLevel::info : LogLevel::debug;
     if (member.status == Member::dead) {
         runtime_.metrics.evictions.increment(member.reason.view());

@@ -1,6 +1,7 @@
 #pragma once
-// ClusterMember: what a node has only under `--cluster`, put together: network, peers, membership
-// and placement. It outlives the node's runtime. Any thread but the network's.
+// ClusterMember combines the parts that a node has only under `--cluster`: network, peers,
+// membership and placement. It outlives the node's runtime. Its public members may be called on any
+// thread except the network thread.
 
 #include <janus/cluster.hpp>
 #include <janus/options.hpp>
@@ -12,26 +13,27 @@ namespace janus::detail {
 
 class ClusterMember final : public NodeDirectory, Membership::Listener {
 public:
-    // A null `net` is the real one. Leases are counted on `clock`. Throws ClusterError.
+    // Uses real TCP if `net` is null. Leases are measured on `clock`. Throws ClusterError.
     ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host);
     ~ClusterMember();
 
-    // Listens and applies to join. Throws ClusterError and StoreError.
+    // Starts listening and asks to join the cluster. Throws ClusterError and StoreError.
     void start();
-    // Blocks until it serves. Throws ClusterError if it does not fit in, or is told to end first.
+    // Blocks until the node holds a lease. Throws ClusterError if the node conflicts with the
+    // cluster's settings or members, or is asked to end before it has joined.
     void wait_until_joined();
 
-    // It is not ready any more; after --drain-delay the program is told to end.
+    // Marks the node as not ready, and asks the program to end after --drain-delay.
     void request_end();
-    // Its grains move to other nodes.
+    // Starts migrating this node's grains to other nodes.
     void begin_draining();
     bool has_drained() const noexcept { return has_drained_; }
     void begin_leaving();
-    // Before the runtime's threads end.
+    // Stops the network and revokes the lease. Call it before the runtime's threads end.
     void disconnect();
 
     bool is_member() { return placement_.membership()->is_live(lease_.holder()); }
-    // Why it is not ready; empty if it is.
+    // Returns why the node is not ready, or an empty string if it is ready.
     std::string readiness_problem();
     String name();
     void add_watcher(ActorRef<ClusterEvent> const& actor);
@@ -56,7 +58,7 @@ private:
     Options const& options_;
     Runtime& runtime_;
     Clock& clock_;
-    std::unique_ptr<Net> const tcp_; // unless it was given a net
+    std::unique_ptr<Net> const tcp_; // null if the constructor was given a net
     std::unique_ptr<Net> const tls_;
     Net& net_;
     Lease lease_;
@@ -64,7 +66,7 @@ private:
     Placement placement_;
     Balancer balancer_;
     std::unique_ptr<Membership> membership_;
-    std::vector<ActorRef<ClusterEvent>> watchers_; // on the network's thread
+    std::vector<ActorRef<ClusterEvent>> watchers_; // used only on the network thread
 
     std::atomic<bool> is_ending_{false};
     std::atomic<bool> has_drained_{false};

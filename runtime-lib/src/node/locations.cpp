@@ -1,4 +1,4 @@
-// What a program may ask about nodes, and `cluster.migrate`.
+// Implements the queries about nodes in the `cluster` module, and `cluster.migrate`.
 
 #include <janus/cluster.hpp>
 #include <janus/spawn.hpp>
@@ -12,13 +12,13 @@ namespace detail {
 
 namespace {
 
-// Null on a node that is alone.
+// Returns null if the node is not part of a cluster.
 ClusterMember* own_member()
 {
     return static_cast<ClusterMember*>(current_runtime().nodes);
 }
 
-// 0 if nobody knows.
+// Returns 0 if the host cannot be determined in time.
 Task<NodeId> host_of_grain(Address grain, Duration timeout)
 {
     Reply<NodeId> const reply = Reply<NodeId>::create();
@@ -28,7 +28,7 @@ Task<NodeId> host_of_grain(Address grain, Duration timeout)
     co_return host.is_ok() ? *host : 0;
 }
 
-// Why it cannot be; null if it may.
+// Returns the name of the error that prevents the migration, or null if it may proceed.
 char const* migration_error(Placement& placement, Address grain, Member const* target)
 {
     if (target == nullptr || target->status != Member::active) {
@@ -79,7 +79,7 @@ Task<Result<void, Error>> migrate(Address grain, String node)
     if (grain == own_address()) {
         co_return Unit{};
     }
-    auto finding = host_of_grain(grain, seconds(600)); // it gives up by itself unless it gets on
+    auto finding = host_of_grain(grain, seconds(600)); // a stalled migration aborts by itself
     NodeId const host = co_await finding;
     co_return host == target->id ? Outcome(Unit{}) : Outcome(Error("busy"));
 }

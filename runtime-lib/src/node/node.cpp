@@ -85,7 +85,7 @@ Node::~Node()
     stop();
     notify_network(*runtime_, &NodeNetwork::stop);
     if (runtime_->has_lost_threads()) {
-        // They may still use all of it.
+        // The abandoned threads may still use these objects, so they are leaked on purpose.
         static_cast<void>(grains_.release());
         static_cast<void>(runtime_.release());
         static_cast<void>(cluster_.release());
@@ -93,8 +93,8 @@ Node::~Node()
         static_cast<void>(roots_.release());
         return;
     }
-    // Grains that are still awake, after a crash or a stop that took too long, end before their
-    // host.
+    // Grains can still be active after a crash or a shutdown that timed out. They must be destroyed
+    // before their GrainHost.
     runtime_->grains = nullptr;
     runtime_->for_each_cell([this](Cell& cell) { runtime_->life().abandon(cell); });
 }
@@ -137,11 +137,11 @@ void Node::wait_until(std::function<bool()> const& holds, std::int64_t milliseco
 void Node::stop_all_actors()
 {
     stopped_ = true;
-    bool const was_empty = cluster_ && cluster_->has_drained(); // a grain may come late
+    bool const was_empty = cluster_ && cluster_->has_drained(); // a grain may still arrive later
     runtime_->begin_stopping();
     notify_network(*runtime_, &NodeNetwork::close_sockets);
     stop_actors(*runtime_);
-    if (cluster_) { // their last messages may still be looking for their grains
+    if (cluster_) { // the actors' last messages may still be waiting for a lookup
         wait_until([&] { return runtime_->is_idle() && (cluster_->has_drained() || !was_empty); },
                    options_.shutdown.millis());
     }
@@ -172,7 +172,7 @@ void Node::stop()
     bool const is_member = cluster_ && cluster_->is_member();
     if (is_member) {
         cluster_->begin_draining();
-        // Stopping the actors is a part of --drain.
+        // The time for stopping the actors counts towards --drain.
         std::int64_t const left =
             options_.cluster.drain.millis() - options_.cluster.drain_delay.millis();
         wait_until([this] { return cluster_->has_drained(); },

@@ -1,6 +1,6 @@
 #pragma once
-// Node: everything that one node has, in the order it is built; `ActorSystem` is its public face. A
-// process may hold several, each with its own seams. Any thread that is none of its own.
+// Node owns all components of one node, and `ActorSystem` is its public interface. A process may
+// contain several nodes, each with its own seams. Call it from threads that do not belong to it.
 
 #include <memory>
 #include <span>
@@ -23,13 +23,13 @@ class RootSupervisors;
 class Node {
 public:
     Node(Options options, Seams seams);
-    // Stops it first.
+    // Calls `stop` first.
     ~Node();
     Node(Node const&) = delete;
     Node& operator=(Node const&) = delete;
 
-    // Applies to the cluster of its options, and counts leases on this clock. Call once, before it
-    // has grains. Throws ClusterError and StoreError.
+    // Starts joining the cluster that the options name, and measures leases on `clock`. Call it
+    // once, before the node has any grains. Throws ClusterError and StoreError.
     ClusterMember& join(Clock& clock);
     void end_on_signals();
     /// Opens the port of `--admin`, if the options name one and this is not a simulation. `join`
@@ -38,7 +38,7 @@ public:
     void stop();
     /// For simulations: ends the actors and grains of all these nodes, which stay members.
     static void stop_programs(std::span<Node* const> nodes);
-    // For simulations: it ends at once, and nothing of it is stopped in order.
+    // For simulations: makes the destructor skip the orderly shutdown.
     void crash() noexcept { stopped_ = true; }
 
     Options const& options() const noexcept { return options_; }
@@ -53,10 +53,10 @@ private:
 
     Options options_;
     Net* const net_;
-    std::unique_ptr<Log> log_; // unless it was given one
+    std::unique_ptr<Log> log_; // null if the seams provide a log
     std::unique_ptr<RootSupervisors> roots_;
     std::unique_ptr<NameRegistry> names_;
-    std::unique_ptr<ClusterMember> cluster_; // null: it is alone
+    std::unique_ptr<ClusterMember> cluster_; // null without --cluster
     std::unique_ptr<Runtime> runtime_;
     std::unique_ptr<GrainHost> grains_;
     std::unique_ptr<Interrupts> interrupts_;

@@ -17,7 +17,7 @@ namespace janus::detail {
 
 namespace {
 
-// Waits until the actor, which is monitored, is gone; but not for ever.
+// Waits until a monitored actor has ended or `interval` has passed.
 class Ending : Waiter {
 public:
     static constexpr std::int64_t interval = 1'000; // milliseconds
@@ -32,7 +32,7 @@ public:
         arm(timer_, current_cell(), now_milliseconds(current_cell()) + interval);
         suspend(current_cell(), caller, *this);
     }
-    // False after a while.
+    // Returns false if the actor is still running.
     bool await_resume() noexcept
     {
         disarm(timer_);
@@ -45,7 +45,7 @@ private:
         auto const& self = static_cast<Ending const&>(waiter);
         return self.is_gone() || self.timer_.fired.load(std::memory_order_acquire);
     }
-    // We have been told of its end, which comes before its reference is dead.
+    // Checks whether the monitor has fired, which happens before the actor's reference is dead.
     bool is_gone() const noexcept
     {
         auto const& watching = cold_state_of(current_cell()).watching;
@@ -65,7 +65,7 @@ bool is_ours_to_end(Cell const& cell) noexcept
            (owner == Owner::nobody || owner == Owner::function);
 }
 
-// Everybody there is now, the youngest first.
+// Returns the live actors that no supervisor or grain host will stop, newest first.
 std::vector<Address> actors_to_end(Runtime& runtime)
 {
     std::vector<Address> all;
@@ -79,7 +79,7 @@ std::vector<Address> actors_to_end(Runtime& runtime)
     return all;
 }
 
-// False if it never will: its turn does not end, or that of somebody it waits for.
+// Returns false if the actor will never end, because its turn or a turn that it waits for is stuck.
 Task<bool> wait_for_end(Address actor)
 {
     Runtime& runtime = *actor.cell->runtime;
@@ -89,7 +89,7 @@ Task<bool> wait_for_end(Address actor)
         Ending ending(actor);
         bool const gone = co_await ending;
         if (gone) {
-            // Nobody takes these notices, and there is one for each actor.
+            // Discard the monitor notification, because nothing receives it and they would pile up.
             cold_state_of(current_cell()).postponed.clear();
             co_return true;
         }
@@ -99,7 +99,8 @@ Task<bool> wait_for_end(Address actor)
     }
 }
 
-// Their host puts all of them to sleep at once, when the actors have ended.
+// Gives all active grains the same shutdown deadline, because the GrainHost deactivates them
+// together after the actors have ended.
 void hurry_grains(Runtime& runtime)
 {
     std::int64_t const limit = runtime.elapsed_milliseconds() + runtime.shutdown_milliseconds();

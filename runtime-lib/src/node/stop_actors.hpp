@@ -1,12 +1,12 @@
 #pragma once
-// The orderly end of a system's actors.
+// The orderly shutdown of a node's actors.
 
 #include <janus/detail/message/cell.hpp>
 
 namespace janus::detail {
 
-// Stops root supervisors and unsupervised actors, the youngest first and one after the other, and
-// waits for each. Blocks; not on a worker.
+// Stops the root supervisors and the unsupervised actors one at a time, newest first, and waits for
+// each. It blocks, so it must not be called on a worker.
 void stop_actors(Runtime& runtime);
 
 } // namespace janus::detail

@@ -75,7 +75,7 @@ bool wait_for_main(Runtime& runtime, Address main, std::atomic<bool> const& done
     bool const reached = runtime.block_until(
         [&] { return is_done() || runtime.must_cancel_main(); }, TimerWheel::never);
     if (reached && !is_done()) {
-        // It gives up where it waits next, if it ever does.
+        // Main is cancelled at its next suspension point, if it ever reaches one.
         wake(*main.cell);
         bool const ended_or_stuck = runtime.block_until(
             [&] { return is_done() || runtime.is_stuck(*main.cell); }, TimerWheel::never);
@@ -106,7 +106,8 @@ ActorSystem::ActorSystem(Options options, Seams seams)
         end_on_signals();
     }
     node_->open_admin_port();
-    // A simulated node that is alone starts with an empty store.
+    // A simulated node without a cluster starts with an empty store, so it has no reminders to
+    // scan.
     if (seams.executor == nullptr) {
         detail::start_reminder_scan(node_->grains());
     }

@@ -1,6 +1,6 @@
 #pragma once
-// The command line of a built program, with room for options that only some programs have. Used
-// before any thread starts.
+// Reads the command line of a built program, including options that only some programs have. Call
+// these functions before any thread starts.
 
 #include <functional>
 #include <string>
@@ -13,10 +13,10 @@ class App;
 
 namespace janus::detail {
 
-// The last part of the path it was started by.
+// Returns the last component of `argv[0]`.
 std::string program_name(int argc, char const* const* argv);
 
-// As Options::from_command_line; `describe_more` adds options of its own.
+// Works like Options::from_command_line, but lets `describe_more` add further options.
 Options read_command_line(int argc, char const* const* argv, std::string program,
                           std::function<void(CLI::App&)> const& describe_more);
 

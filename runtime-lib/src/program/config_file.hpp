@@ -19,7 +19,7 @@ enum class ConfigType {
 
 struct ConfigEntry {
     std::vector<std::string>
-        values; ///< As on a command line. Only a list has more or fewer than one.
+        values; ///< The values as on a command line. Only a list can have other than one.
     unsigned line = 0;
 };
 

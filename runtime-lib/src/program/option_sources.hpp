@@ -1,6 +1,6 @@
 #pragma once
-// OptionSources: where the value of each option comes from: the command line, else the environment,
-// else janus.toml. CLI11 by itself would let the file outrank the environment.
+// OptionSources takes the value of each option from the command line, else from the environment,
+// else from janus.toml. CLI11 by itself would let the file override the environment.
 
 #include <map>
 #include <optional>
@@ -33,7 +33,7 @@ public:
 
 private:
     struct Origin {
-        std::string name;  // of the variable or the file
+        std::string name;  // the name of the variable or the file
         unsigned line = 0; // 0 for a variable
     };
 
@@ -43,7 +43,7 @@ private:
 
     std::vector<CLI::Option*> options_;
     std::optional<std::string> config_option_;
-    std::map<std::string, Origin> origins_; // by name, unless it is the command line
+    std::map<std::string, Origin> origins_; // by option name; none for the command line
     bool prints_ = false;
 };
 

@@ -22,7 +22,7 @@ namespace janus {
 
 namespace {
 
-// `1500`, `1500ms`, `30s` or `5m` in nanoseconds; empty if it is none of these.
+// Parses a duration such as `1500` (milliseconds), `1500ms`, `30s` or `5m`.
 std::optional<Duration> read_duration(std::string const& text)
 {
     std::size_t const digits = text.find_first_not_of("0123456789");
@@ -181,7 +181,7 @@ void describe_cluster(CLI::App& app, ClusterOptions& cluster)
     app.option_defaults()->group("Options");
 }
 
-// Refuses values with which the program would use another file than the one that was meant.
+// Refuses values that would make the program use a different file than the intended one.
 void check_values(CLI::App const& app, Options const& options)
 {
     for (CLI::Option const* const option : app.get_options()) {
@@ -221,7 +221,7 @@ bool takes_value(CLI::App const& app, std::string const& argument)
     return known != nullptr && known->get_items_expected_max() > 0;
 }
 
-// How many of the arguments are the runtime's, `--` not included.
+// Returns how many leading arguments belong to the runtime, not counting `--`.
 std::size_t options_end(CLI::App const& app, std::vector<std::string> const& arguments)
 {
     std::size_t at = 0;

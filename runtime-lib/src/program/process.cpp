@@ -17,7 +17,8 @@ namespace janus {
 
 namespace {
 
-// The clock of the running system, which may be a simulated one; else the machine's.
+// Reads the clock of the running system, which may be simulated. Outside of a system it reads the
+// real clock.
 std::int64_t read_clock(bool wall)
 {
     if (detail::Cell const* const cell = detail::current().cell) {
@@ -50,7 +51,7 @@ Option<String> env(String const& name)
     return value ? Option<String>(value) : Option<String>();
 }
 
-// Other threads still run, so nothing is destroyed.
+// No destructors run, because other threads are still running.
 void exit(std::int64_t code)
 {
     detail::finish_backtraces();

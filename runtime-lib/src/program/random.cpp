@@ -23,7 +23,7 @@ std::int64_t random_int(std::int64_t low, std::int64_t high, std::source_locatio
     if (span == 0) {
         return static_cast<std::int64_t>(random_bits());
     }
-    // Bits that would favour the smaller results are thrown away.
+    // Rejection sampling avoids the bias of the modulo towards smaller results.
     std::uint64_t const unfair = (~std::uint64_t{0} - span + 1) % span;
     std::uint64_t bits = random_bits();
     while (bits < unfair) {

@@ -24,7 +24,7 @@ namespace janus::detail {
 
 namespace {
 
-// Prints the failure that ended main, in the words of the language reference.
+// Prints the failure that ended main, in the format that the language reference specifies.
 void report(std::exception_ptr const& failure)
 {
     try {
@@ -44,7 +44,8 @@ void report(std::exception_ptr const& failure)
     }
 }
 
-// Main gave up where it waited, since the program was told to end: that is no failure.
+// Returns whether main ended by cancellation, which is not a failure if the program was asked to
+// end.
 bool has_given_up(std::exception_ptr const& failure)
 {
     try {
@@ -81,7 +82,8 @@ void fail_before_main() noexcept
 int run_main(int argc, char const* const* argv, std::string_view name,
              std::function<std::int64_t(ActorSystem&)> const& run)
 {
-    // Many programs begin in a module called `main`; the file they run as tells them apart.
+    // Many programs start in a module called `main`, so the executable's name identifies them
+    // better.
     bool const named = !name.empty() && name != "main";
     SimSettings simulation;
     Options options =

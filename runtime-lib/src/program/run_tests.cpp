@@ -68,7 +68,7 @@ int run_all(std::vector<TestCase> const& tests, Options const& options, std::siz
     return failed == 0 ? 0 : 1;
 }
 
-// The tests, or main if there is one to run in their place.
+// Returns a job for each test, and one for `main` unless it is empty.
 std::vector<SimJob> jobs_of(std::vector<TestCase> const& tests, MainFunction const& main)
 {
     std::vector<SimJob> jobs;
@@ -99,7 +99,7 @@ std::vector<TestCase> registered_tests()
 
 std::optional<TestFailure> failure_of(std::function<void()> const& body, std::string const& start)
 {
-    // A place inside the runtime would mean nothing to the author of the test.
+    // A location inside the runtime would mean nothing to the author of the test.
     auto const place_of = [&start](std::source_location where) {
         return is_in_program(where) ? place_text(where) : start;
     };

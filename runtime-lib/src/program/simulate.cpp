@@ -42,7 +42,7 @@ constexpr std::uint64_t max_turns = 50'000'000;
 constexpr unsigned max_seed_seconds = 120; // of real time for one seed
 constexpr std::size_t shown_events = 40;
 
-// Keeps the log, and the first bug that an actor's crash shows.
+// Records log lines as events, and remembers the first actor crash that a panic caused.
 class SimLog final : public Log {
 public:
     SimLog(ManualClock& clock, SimEvents& events, Output* shown)
@@ -51,7 +51,7 @@ public:
 
     void write(LogLevel level, std::string_view line) noexcept override
     {
-        // The rest is a backtrace, which is another one in each build.
+        // Only the first line is recorded, because the backtrace after it differs between builds.
         events_.line(clock_.boot_nanoseconds(), line.substr(0, line.find('\n')));
         if (shows_bug(line)) {
             bug_ = line.substr(7);
@@ -60,7 +60,8 @@ public:
             shown_->error(std::string(line) + '\n');
         }
     }
-    // Reading the debug information takes longer than most simulations.
+    // Backtraces are usually skipped, because reading the debug information takes longer than most
+    // simulations.
     bool shows_backtrace(std::string_view line) const noexcept override
     {
         return shown_ != nullptr || shows_bug(line);
@@ -113,7 +114,7 @@ private:
     Output* const shown_;
 };
 
-// One seed, on this thread, in this process.
+// Runs jobs with one seed on the calling thread.
 class SeedRun {
 public:
     SeedRun(SimSettings const& settings, Options const& options, std::uint64_t seed, bool shows)
@@ -122,7 +123,7 @@ public:
         options_.store = "memory";
     }
 
-    // Does not return if the job fails: what it left behind may be beyond an orderly end.
+    // Exits the process if the job fails, because an orderly shutdown may no longer be possible.
     void run(SimJob const& job);
     SimEvents const& events() const { return events_; }
 
@@ -164,7 +165,7 @@ void SeedRun::run(SimJob const& job)
     if (!failure) {
         failure = failure_of([&] { world.settle(); }, job.place);
     }
-    // It may be the cause of what the program has seen.
+    // A violated invariant takes precedence, because it may have caused the program's failure.
     if (!world.violation().empty()) {
         failure = TestFailure{
             fmt::format("{}; this is a bug in Janus, please report it", world.violation()),
@@ -267,7 +268,7 @@ int simulate(SimSettings const& settings, Options const& options, std::vector<Si
     std::uint64_t digest = 0;
     for (std::uint64_t i = 0; i < settings.seeds; ++i) {
         std::uint64_t const seed = settings.first_seed + i;
-        // A process of its own: nothing is left over from the last seed.
+        // Each seed runs in its own process, so that no state is left over from the previous seed.
         ForkedResult const result = run_forked(
             [&] { return run_seed(settings, options, jobs, seed, false); }, max_seed_seconds);
         if (!result.text.empty()) {

@@ -1,6 +1,6 @@
 #pragma once
-// Simulating a program: `--sim` runs its tests, else its main, once for each seed, on one thread,
-// in virtual time and in an order that the seed chooses.
+// Implements `--sim`, which runs a program's tests, or else its main, once for each seed. Each run
+// uses one thread, virtual time and a schedule that the seed determines.
 
 #include <cstdint>
 #include <functional>
@@ -25,22 +25,23 @@ struct SimSettings {
     std::size_t nodes = 1;
     std::string faults = "none";
     Duration time = seconds(600);
-    std::string repeat_as; // how this program was started, for the line that repeats a failure
+    std::string repeat_as; // the files given to janusc, for the command that reproduces a failure
 };
 
-// One program or test, run for each seed. `run` throws what failed it.
+// A test or a main function that is run for each seed. `run` throws if the job fails.
 struct SimJob {
     std::string title;
     std::string place;
     std::function<void(ActorSystem&)> run;
 };
 
-// A main function; an exit code other than 0 is a failure.
+// Wraps a main function as a job that fails if the exit code is not 0.
 SimJob main_job(std::function<std::int64_t(ActorSystem&)> main);
 
 void describe_simulation(CLI::App& app, SimSettings& settings);
 
-// The exit code: 0 if no seed failed, else 1.
+// Returns the exit code: 0 if all seeds passed, 1 if one failed, and 2 if the program calls
+// functions that cannot be simulated.
 int simulate(SimSettings const& settings, Options const& options, std::vector<SimJob> const& jobs);
 
 } // namespace janus::detail

@@ -1,5 +1,5 @@
 #pragma once
-// Running single tests, for the ways of running all of them.
+// Helpers for running a single test, shared by the test runner and the simulator.
 
 #include <functional>
 #include <optional>
@@ -17,13 +17,14 @@ struct TestFailure {
     std::string place; // file:line
 };
 
-// All tests of the program, in the order of the files and of the lines in them.
+// Returns all tests of the program, ordered by file and line.
 std::vector<TestCase> registered_tests();
 
-// The exception of `body`, if any; `start` is the place if it names none.
+// Runs `body` and describes its exception, if any. `start` is the location to report if the
+// exception has none in the program.
 std::optional<TestFailure> failure_of(std::function<void()> const& body, std::string const& start);
 
-// Runs it on a system of its own behind these seams.
+// Runs the test on a new actor system with the given seams.
 std::optional<TestFailure> run_test(TestCase const& test, Options const& options, Seams seams);
 
 } // namespace janus::detail

@@ -1,7 +1,7 @@
 #pragma once
-// run_on: runs a function on a system from a thread that is none of its own, and waits for it; what
-// `ActorSystem::run` and the `main` of a program do. It needs little, so that a program's `main` is
-// compiled fast.
+// run_on runs a function on an actor system from an outside thread and waits for the result. It
+// implements `ActorSystem::run` and a program's `main`. This header includes little, so that a
+// program's `main` compiles quickly.
 
 #include <atomic>
 #include <exception>
@@ -24,7 +24,7 @@ namespace detail {
 Runtime& current_runtime();
 Runtime& runtime_of(ActorSystem& system);
 
-// How a thread waits for a function that runs as an actor.
+// The result of a function that runs as an actor, shared with the thread that waits for it.
 template <class T> struct Outcome {
     using Value = std::conditional_t<std::is_void_v<T>, Unit, T>;
 
@@ -33,10 +33,10 @@ template <class T> struct Outcome {
     std::atomic<bool> done{false};
 };
 
-// Tells threads that wait for something in this system to look again.
+// Wakes the threads that are blocked on this runtime, so that they check their conditions again.
 void nudge_runtime(Runtime& runtime) noexcept;
 
-// Says that the function is over, however it ended.
+// Marks the outcome as done when the function's coroutine ends, for whatever reason.
 template <class T> class Completion {
 public:
     explicit Completion(Outcome<T>& outcome) : outcome_(outcome), runtime_(current_runtime()) {}
@@ -53,7 +53,7 @@ private:
     Runtime& runtime_;
 };
 
-// The thread that waits may give up earlier, so the outcome belongs to both.
+// The outcome is shared, because the waiting thread may stop waiting before the function ends.
 template <class T, class F> Behaviour run_function(F function, std::shared_ptr<Outcome<T>> outcome)
 {
     using R = std::invoke_result_t<F&>;
@@ -80,17 +80,17 @@ template <class T, class F> Behaviour run_function(F function, std::shared_ptr<O
     co_return;
 }
 
-// Runs the behaviour as an actor of its own that takes no messages.
+// Runs the behaviour as a new actor that receives no messages.
 Address start_function(Runtime& runtime, Behaviour behaviour, bool is_background);
-// Blocks until `done`; panics if the system has nothing left that could make it so.
+// Blocks until `done` is set. Panics if the system has no work left that could set it.
 void wait_until(Runtime& runtime, std::atomic<bool> const& done);
-// The same for main, which is ended when the program is told to end while it does not listen.
-// False: it computes on and on, and nobody waits for it any longer.
+// Blocks like `wait_until`, but cancels `main` if the program is asked to end while `main` is not
+// waiting for that. Returns false if `main` is stuck in a computation and has been abandoned.
 bool wait_for_main(Runtime& runtime, Address main, std::atomic<bool> const& done);
 [[noreturn]] void throw_cancelled();
 
-// Runs the function as an actor and yields what it returns; a task is awaited. An exception that
-// leaves it is thrown again here.
+// Runs the function as an actor and returns its result; a task is awaited first. Rethrows any
+// exception that escapes from the function.
 template <class F> auto run_on(Runtime& runtime, F function)
 {
     using T = TaskValue<std::invoke_result_t<F&>>;
