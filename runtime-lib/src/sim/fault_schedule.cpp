@@ -11,7 +11,7 @@ class FaultSchedule {
 public:
     FaultSchedule(World& world, std::uint64_t seed) : world_(world), random_(seed) {}
 
-    // Too short for anybody to be declared dead.
+    // The cut is too short for any node to be declared dead.
     void cut_briefly()
     {
         if (below(4) == 0) {
@@ -41,7 +41,7 @@ public:
         }
     }
 
-    // One at a time, as in a rolling upgrade.
+    // Replaces one node at a time, as in a rolling upgrade.
     void replace()
     {
         if (std::size_t const node = any_node(); node != 0 && world_.is_stable()) {
@@ -65,7 +65,8 @@ public:
         }
     }
 
-    // Some nodes lose the others, in one direction or both, or the store, or stand still.
+    // Cuts a random set of nodes off from the others (in one or both directions) or from the store,
+    // or freezes them.
     void partition()
     {
         enum How { one_way, both_ways, both_ways_and_store, store_only, frozen, ways };

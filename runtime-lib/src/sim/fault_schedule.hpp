@@ -1,11 +1,12 @@
 #pragma once
-// What a seed does to the nodes of a world, within 30 s, so that a run comes to rest.
+// Schedules the faults that a seed injects into the nodes of a world. All faults begin within 30 s,
+// so that the run eventually settles.
 
 #include "sim/world.hpp"
 
 namespace janus::detail {
 
-// From now on. The first node, which runs the program, neither crashes nor drains.
+// Times count from now. The first node, which runs the program, never crashes or drains.
 void schedule_faults(World& world, FaultKinds const& kinds, std::uint64_t seed);
 
 } // namespace janus::detail

@@ -13,7 +13,7 @@ namespace janus::detail {
 
 namespace {
 
-// Simulated nodes are all honest, so one that must be rejected has a bug.
+// Simulated nodes are never malicious, so any rejected frame indicates a bug.
 std::string broken_protocol(Peers& node)
 {
     if (node.rejections().count(Rejected::reply) != 0) {
@@ -60,12 +60,12 @@ std::string unbalanced_pair(Peers& node, std::span<Peers* const> nodes)
     return found;
 }
 
-// Looks at the actors themselves, not at what the peers believe of them.
+// Inspects the actors themselves instead of trusting the peers' records.
 std::string forgotten_monitor(Peers& node)
 {
     std::set<std::uint64_t> awaited;
-    std::set<std::uint64_t> held; // a grain may have come to this node
-    bool signals_wait = false;    // a grain takes none while it commits
+    std::set<std::uint64_t> held; // a monitored grain may have migrated to this node
+    bool signals_wait = false;    // a grain handles no signals while it commits
     node.runtime().for_each_cell([&](Cell& cell) {
         Signal const* const signal = cell.signals.load(std::memory_order_relaxed);
         signals_wait = signals_wait || (signal != nullptr && signal != no_signals);

@@ -1,6 +1,7 @@
 #pragma once
-// What must be true of the living nodes of a simulated world, whatever program they run. Each check
-// gives the first violation in words, or nothing. Only while no node has anything to run.
+// Invariants of the live nodes in a simulated world, which hold for any program. Each function
+// describes the first violation that it finds, or returns an empty string. Call them only while no
+// node has anything to run.
 
 #include <set>
 #include <span>
@@ -12,17 +13,19 @@ namespace janus::detail {
 
 class Peers;
 
-// Nobody has got a damaged frame or a second answer; both ends of a pair of nodes know of the same
-// calls and monitors; nothing is kept for a lost node; each monitor over a border can still fire.
+// Checks that no node has received a damaged frame or a second reply, that both nodes of each pair
+// know the same calls and monitors, that nothing is kept for a lost node, and that every monitor of
+// a remote actor can still fire.
 std::string violated_invariant(std::span<Peers* const> nodes);
 
-// When all actors have ended and all bytes have arrived: no frames, monitors or links are left.
+// Checks that no frames, monitors or links are left. Call it after all actors have ended and all
+// bytes have arrived.
 std::string leak_after_stop(std::span<Peers* const> nodes);
-// Of a node that serves: each grain that runs on it has a row that says so.
+// Checks that a node with a lease owns the row of every grain that it hosts.
 std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const& rows);
-// Likewise: none of them is among those that others serve; it adds them.
+// Checks that none of the node's grains is in `served`, and adds them to that set.
 std::string duplicate_activation(std::set<StoreKey>& served, Placement& node);
-// At rest no grain moves or is looked for.
+// Checks that no grain is still being migrated or looked up.
 std::string unsettled_route(Runtime& node);
 
 } // namespace janus::detail

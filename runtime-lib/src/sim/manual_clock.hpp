@@ -1,5 +1,5 @@
 #pragma once
-// ManualClock: virtual time, which stands still until it is moved. One thread uses it.
+// ManualClock is a virtual clock that advances only when it is told to. It is not thread-safe.
 
 #include <cstdint>
 

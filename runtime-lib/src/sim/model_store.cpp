@@ -14,7 +14,7 @@ class ModelStore::Table final : public MemberTable {
 public:
     Table(ModelStore& model, std::size_t node) : model_(model), node_(node) {}
 
-    // It is carried out even if its node freezes or ends meanwhile.
+    // The request is executed even if its node freezes or crashes in the meantime.
     void exchange(TableRequest request, Done done) override
     {
         model_.timeline_.at(
@@ -148,7 +148,8 @@ void ModelStore::delete_the_dead()
     ++version_;
 }
 
-// Only a node that has ended, or begun anew, cannot write back what a standby lacks.
+// A write may be lost in a failover only if its writer is no longer a member, because a live member
+// writes back what the standby lacks.
 void ModelStore::check_chain(StoreWrite const& write, NodeId writer)
 {
     LastWrite const last = std::exchange(last_writes_[write.key],

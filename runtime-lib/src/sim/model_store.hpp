@@ -1,7 +1,7 @@
 #pragma once
-// ModelStore: the rows and the table of members that the nodes of a simulated world share. It can
-// be cut off from any of them, and checks that no row is taken from a member and that the
-// writes of each form one chain. One thread uses it.
+// ModelStore holds the rows and the membership table that the nodes of a simulated world share. Any
+// node can be cut off from it. It checks that no row is taken from a live member and that the
+// writes of each row form a single chain. It is not thread-safe.
 
 #include <set>
 
@@ -19,26 +19,28 @@ class ModelStore {
 public:
     ModelStore(Timeline& timeline, std::uint64_t seed) : timeline_(timeline), random_(seed) {}
 
-    // As the node of this number sees it.
+    // Returns the store as the given node sees it.
     std::unique_ptr<Stores> open(std::size_t node);
     void cut(std::size_t node) { cut_.insert(node); }
     void heal() { cut_.clear(); }
     bool has_cuts() const noexcept { return !cut_.empty(); }
-    // The call puts the standby in its place, unless another has been meanwhile.
+    // Takes a snapshot and returns a function that fails over to it. That function does nothing if
+    // another failover has happened in the meantime.
     std::function<void()> copy_to_standby();
-    // Since a failover its rows and its roster may lack what this node knows.
+    // Returns whether the node has yet to recover from a failover, in which case the rows and the
+    // membership view may lack what the node knows.
     bool is_behind(std::size_t node) const { return server_ != 1 && !recovered_.contains(node); }
     std::map<StoreKey, StoreRow>& rows() { return rows_.all(); }
-    // As an operator might.
+    // Deletes former members from the table, as an operator might.
     void delete_the_dead();
     void delete_heartbeats() { heartbeats_.clear(); }
     MembershipView const& membership() const noexcept { return membership_; }
 
-    // All three are set before the first call.
+    // Set all three callbacks before the store is used.
     std::function<void(std::string)> violated;
     std::function<void()> exchanged;
     std::function<void(std::uint64_t write_id)> stored;
-    // Calls of the table so far, and the one whose answer is lost.
+    // The number of table requests so far, and the number of the request whose response is lost.
     std::uint64_t exchanges = 0;
     std::uint64_t failing_exchange = 0;
 
@@ -59,14 +61,14 @@ private:
     Timeline& timeline_;
     SeededRandom random_;
     MemoryRows rows_;
-    std::map<StoreKey, LastWrite> last_writes_; // which no failover takes back
+    std::map<StoreKey, LastWrite> last_writes_; // not rolled back by a failover
     std::set<std::size_t> cut_;
     MembershipView membership_;
     std::string document_;
     std::uint64_t version_ = 0;
-    std::uint64_t server_ = 1;        // its timeline, in the sense of TableResult
-    std::set<std::size_t> recovered_; // nodes that have said so on this one
-    std::map<NodeId, std::pair<Heartbeat, std::int64_t>> heartbeats_; // and when
+    std::uint64_t server_ = 1;        // the current timeline; see TableResult
+    std::set<std::size_t> recovered_; // nodes that have recovered on this timeline
+    std::map<NodeId, std::pair<Heartbeat, std::int64_t>> heartbeats_; // with the time of each
 };
 
 } // namespace janus::detail

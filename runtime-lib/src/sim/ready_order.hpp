@@ -1,9 +1,9 @@
 #pragma once
-// ReadyOrder: which of the actors that can run is next. Half of the seeds pick evenly; the others
-// run the one with the highest priority and lower the priority of the running one at a few points,
-// which finds orders that an even choice hardly ever makes. Priorities are drawn anew now and then,
-// so that nobody waits for ever. Depends on the seed and on actors' numbers only, never on
-// addresses. Seed 0 takes them in the order in which they became ready.
+// ReadyOrder chooses which ready actor runs next. Odd seeds choose uniformly. Even seeds run the
+// actor with the highest random priority and lower the running actor's priority at a few points,
+// which finds schedules that a uniform choice rarely produces. Priorities are redrawn periodically
+// so that no actor starves. The order depends only on the seed and on the actors' numbers, never on
+// addresses. Seed 0 runs actors in the order in which they became ready.
 
 #include <cstdint>
 #include <vector>
@@ -21,7 +21,7 @@ public:
     bool is_empty() const noexcept { return ready_.empty(); }
     void add(Cell& cell, std::size_t node = 0);
     Cell& take();
-    // Takes out all of one node.
+    // Removes and returns all ready cells of one node.
     std::vector<Cell*> remove(std::size_t node);
 
 private:
@@ -32,7 +32,8 @@ private:
         friend bool operator<(Entry const& a, Entry const& b) { return a.priority < b.priority; }
     };
 
-    // The same for each run of a seed; for actors of the first node their number.
+    // Returns an id that is the same in every run of a seed. On the first node it is the actor's
+    // number.
     static std::uint64_t identity_of(Entry const& entry) noexcept;
     std::uint64_t priority_of(Entry const& entry) const noexcept;
 
@@ -44,8 +45,8 @@ private:
     std::uint64_t round_ = 0;
     std::uint64_t taken_ = 0;
     std::uint64_t next_change_ = 0;
-    std::uint64_t lowered_ = 0; // the actor that comes last
-    std::vector<Entry> ready_;  // a heap if by priority
+    std::uint64_t lowered_ = 0; // the actor with the lowest priority
+    std::vector<Entry> ready_;  // a heap if `by_priority_` is set
 };
 
 } // namespace janus::detail

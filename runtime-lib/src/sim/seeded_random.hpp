@@ -1,5 +1,5 @@
 #pragma once
-// SeededRandom: the same numbers for the same seed, on every build. One thread uses it.
+// SeededRandom yields the same numbers for the same seed in every build. It is not thread-safe.
 
 #include <cstdint>
 
@@ -7,7 +7,7 @@
 
 namespace janus::detail {
 
-// The last step of splitmix64: near values become distant ones.
+// The finalizer of splitmix64, which maps similar values to very different ones.
 constexpr std::uint64_t mixed(std::uint64_t value) noexcept
 {
     value = (value ^ (value >> 30)) * 0xBF58476D1CE4E5B9U;
@@ -15,7 +15,7 @@ constexpr std::uint64_t mixed(std::uint64_t value) noexcept
     return value ^ (value >> 31);
 }
 
-// xorshift64*; a seed of 0 is replaced.
+// The xorshift64* generator. Its state must not be 0, so that seed is replaced with a constant.
 class SeededRandom final : public Random {
 public:
     explicit SeededRandom(std::uint64_t seed) : state_(seed == 0 ? 0x9E3779B97F4A7C15U : seed) {}

@@ -1,6 +1,6 @@
 #pragma once
-// SimEvents: what happened in a simulated run: a digest of everything, and the last events in
-// words. Equal runs have equal digests, on every build.
+// SimEvents records a simulated run as a digest of all events, and keeps the most recent events for
+// failure reports. Equal runs have equal digests in every build.
 
 #include <cstdint>
 #include <deque>
@@ -12,22 +12,23 @@ namespace janus::detail {
 
 class SimEvents {
 public:
-    // An actor's turn; `message` is the one it takes, if it takes one. Both views are of literals.
+    // Records a turn and the message that it receives, if any. The views must refer to string
+    // literals, because they are kept.
     void turn(std::int64_t nanoseconds, std::size_t node, std::uint32_t actor,
               std::string_view name, std::string_view message_type, std::string_view message_case);
-    // A line of the log or of output.
+    // Records a line of the log or of the program's output.
     void line(std::int64_t nanoseconds, std::string_view text);
 
     std::uint64_t digest() const noexcept { return digest_; }
     std::uint64_t turns() const noexcept { return turns_; }
-    // The last `count` events, the oldest first.
+    // Returns the last `count` events as text, oldest first.
     std::vector<std::string> last(std::size_t count) const;
 
 private:
     struct Event {
         std::int64_t at = 0;
         std::size_t node = 0;
-        std::uint32_t actor = 0; // 0: a line
+        std::uint32_t actor = 0; // 0 for a line of text
         std::string_view name;
         std::string_view type;
         std::string_view message_case;

@@ -14,7 +14,8 @@ namespace janus::detail {
 
 namespace {
 
-// The message the actor takes next. Only this thread sends, so the queues can be read.
+// Returns the message that the actor receives next. Reading the queues is safe, because no other
+// thread sends.
 Envelope const* next_message(Cell const& cell)
 {
     if (cell.waiter == nullptr || !cell.waiter->receives) {
@@ -108,7 +109,7 @@ void SimExecutor::record(Cell const& cell, std::size_t node)
                   name, type, message_case);
 }
 
-// One message, mostly, so that those of different actors mix; at times a few.
+// Most turns handle a single message, so that the messages of different actors interleave.
 TurnLimits SimExecutor::next_limits()
 {
     TurnLimits limits;
@@ -145,7 +146,7 @@ bool SimExecutor::run_one()
     return true;
 }
 
-// The next timer or call that was put off, rounded up to whole milliseconds.
+// Returns the time of the next timer or scheduled call, rounded up to whole milliseconds.
 std::int64_t SimExecutor::next_event() const noexcept
 {
     std::int64_t const call = timeline_.next();
@@ -159,7 +160,7 @@ std::int64_t SimExecutor::next_event() const noexcept
     return next;
 }
 
-// To the next event, or to the limit if that is earlier. False if neither lies ahead.
+// Advances to the next event, or to `limit` if that is earlier. Returns false if there is neither.
 bool SimExecutor::let_time_pass(std::int64_t limit)
 {
     std::int64_t until = std::min(next_event(), limit);
@@ -188,7 +189,8 @@ void SimExecutor::advance_to(std::int64_t nanoseconds)
     timeline_.make_due_calls();
 }
 
-// What is on its way between nodes may come while others still compute, which takes time too.
+// Sometimes lets time pass although actors are ready, because real turns take time and bytes from
+// other nodes arrive during them.
 void SimExecutor::let_bytes_arrive()
 {
     constexpr std::int64_t max_turn_duration = 2'000'000; // nanoseconds
@@ -223,7 +225,7 @@ bool SimExecutor::has_end_waiter() noexcept
                        [](Runtime* node) { return node != nullptr && node->has_end_waiter(); });
 }
 
-// As a signal would; false if that has been tried.
+// Asks all nodes to end, as a signal would. Returns false if they have already been asked.
 bool SimExecutor::end_program() noexcept
 {
     if (told_to_end_) {
@@ -266,13 +268,14 @@ bool SimExecutor::run_until(bool (*done)(void*), void* context, std::int64_t due
             end_program();
             continue;
         }
-        // Nodes probe each other for ever.
+        // Nodes probe each other forever, so a cluster never runs out of events. Stop waiting after
+        // three times the time limit.
         bool const is_hopeless = nodes_.size() > 1 && now / 3'000'000 > limits_.milliseconds &&
                                  due_nanoseconds - now > limits_.milliseconds * 1'000'000;
         if (!is_hopeless && let_time_pass(due_nanoseconds)) {
             continue;
         }
-        // Nothing will ever happen: the moment to end a program that waits for its end.
+        // Nothing else will ever happen, so end the program if it is waiting in `cluster::run()`.
         if (!has_end_waiter() || !end_program()) {
             return false;
         }

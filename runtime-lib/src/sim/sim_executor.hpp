@@ -1,7 +1,8 @@
 #pragma once
-// SimExecutor: runs the nodes of a simulated world on one thread in virtual time, in an order the
-// seed chooses, and makes legal but rare things happen. Time moves when nothing can run; with
-// several nodes also at times when something can, as messages are on their way meanwhile.
+// SimExecutor runs the nodes of a simulated world on one thread in virtual time, in an order that
+// the seed determines, and injects rare but legal events. Time advances when nothing can run. With
+// several nodes it sometimes also advances between turns, so that messages can arrive while actors
+// are busy.
 
 #include <cstdint>
 #include <functional>
@@ -21,14 +22,15 @@
 namespace janus::detail {
 
 struct SimLimits {
-    std::int64_t milliseconds = INT64_MAX / 1'000'000; // then the program is told to end
-    std::uint64_t turns = UINT64_MAX;                  // then it panics
+    // The program is asked to end after this time
+    std::int64_t milliseconds = INT64_MAX / 1'000'000;
+    std::uint64_t turns = UINT64_MAX; // the executor panics after this many turns
 };
 
 class SimExecutor final : public Executor {
 public:
-    // With seed 0 actors take whole turns, in the order in which they became ready. The clock
-    // outlives it, and so do `events`, which are told of each turn.
+    // With seed 0, actors run whole turns in the order in which they became ready. Each turn is
+    // recorded in `events`. The clock and `events` must outlive the executor.
     explicit SimExecutor(ManualClock& clock, std::uint64_t seed = 0, FaultKinds const& faults = {},
                          SimLimits limits = {}, SimEvents* events = nullptr);
 
@@ -37,22 +39,23 @@ public:
     bool others_are_idle(Scheduler const& asking) noexcept override;
 
     Timeline& timeline() noexcept { return timeline_; }
-    // Gives the node its number, the next one. Else it gets one when it first has something to run.
+    // Assigns the next node number. A node that was not added gets its number when it first has
+    // something to run.
     void add(Runtime& runtime) { node_of(&runtime); }
-    // A frozen node takes no turns, while time goes on and things arrive for it.
+    // A frozen node runs no turns, while time passes and messages arrive for it.
     void freeze(std::size_t node);
     void thaw(std::size_t node);
-    // No node has anything to run, frozen or not.
+    // Returns whether no node, frozen or not, has anything to run.
     bool is_quiet() const noexcept;
-    // Calls it once, as soon as that is so.
+    // Runs `call` once, as soon as `is_quiet()` is true.
     void when_quiet(std::function<void()> call) { when_quiet_ = std::move(call); }
-    // Of the turns of nodes that have none of their own; it outlives the executor.
+    // Sets the observer for nodes that have none of their own. It must outlive the executor.
     void observe_with(Observer& observer) { observer_ = &observer; }
     void after_each_turn(std::function<void()> call) { after_turn_ = std::move(call); }
     bool has_frozen() const noexcept { return !frozen_.empty(); }
-    // The node has crashed: nothing of it runs any more.
+    // Discards everything that a crashed node was about to run.
     void forget(Runtime const* runtime);
-    // The time was over, and nobody waited for the end of the program.
+    // Returns whether the time limit expired while no actor was waiting in `cluster::run()`.
     bool was_cut_off() const noexcept { return cut_off_; }
 
 private:
@@ -79,7 +82,7 @@ private:
     FaultKinds const faults_;
     SimLimits const limits_;
     std::vector<Runtime*> nodes_;                      // null once crashed
-    std::map<std::size_t, std::vector<Cell*>> frozen_; // what would be ready, by node
+    std::map<std::size_t, std::vector<Cell*>> frozen_; // ready cells of each frozen node
     std::function<void()> when_quiet_;
     std::function<void()> after_turn_;
     Observer* observer_ = nullptr;

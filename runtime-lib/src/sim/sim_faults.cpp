@@ -29,7 +29,7 @@ constexpr std::array<Word, 14> words{{{"yield", &FaultKinds::yield},
                                       {"failover", &FaultKinds::failover, false},
                                       {"hangup", &FaultKinds::hangup, false}}};
 
-// Small seeds that follow each other make much the same first numbers; these do not.
+// Mixes the seed, because small consecutive seeds would produce very similar first numbers.
 std::uint64_t scattered(std::uint64_t seed)
 {
     seed = (seed + 1) * 0x9E3779B97F4A7C15U;
@@ -113,7 +113,7 @@ bool SimFaults::should_inject(Site site) noexcept
         return kinds_.store && chance(8);
     case Site::commit_refused:
         return kinds_.refuse && chance(8);
-    case Site::bug_hides_full_mailbox: // a second try would make up for these
+    case Site::bug_hides_full_mailbox: // always injected, or a retry would hide the bug
     case Site::bug_stalls_migration:
     case Site::bug_forgets_reminder:
     case Site::bug_ignores_pending_subscriber:

@@ -1,7 +1,7 @@
 #pragma once
-// SimFaults: which legal but rare things happen in a simulated run, and what was put off for later.
-// The seed arms each kind or not; an armed one then strikes often. Kinds with a site in the
-// runtime's own code are asked for there, through the seam `Faults`.
+// SimFaults decides which rare but legal events happen in a simulated run. The seed enables or
+// disables each kind of fault, and an enabled kind is then injected often. The runtime's own code
+// asks for its faults through the `Faults` seam.
 
 #include <cstdint>
 #include <functional>
@@ -18,33 +18,34 @@
 
 namespace janus::detail {
 
-// The kinds one may ask for, with the words for them on a command line.
+// The kinds of fault. Each flag has the name that `--faults` uses.
 struct FaultKinds {
     bool yield = false;      // turns end early
-    bool wake = false;       // actors are woken for nothing
+    bool wake = false;       // actors are woken spuriously
     bool late = false;       // timers fire up to 10 ms late
-    bool deactivate = false; // grains are put away as soon as they have nothing to do
-    bool store = false;      // writes take time, and the store does not say whether they were done
+    bool deactivate = false; // grains are deactivated as soon as they are idle
+    bool store = false;      // writes are slow, or their outcome is unknown
     bool refuse = false;     // writes are refused
-    bool net = false;        // links between nodes are cut for a while, and connections end
-    bool crash = false;      // nodes end, but for the first
-    bool freeze = false;     // nodes stand still for a while
-    bool migrate = false;    // grains move to other nodes
-    bool drain = false;      // nodes leave in order, and others come
-    bool partition = false;  // for so long that nodes are declared dead; also from the store
-    bool failover = false;   // the store goes on to a standby that lacks its last writes
+    bool net = false;        // links between nodes are cut briefly, and connections are reset
+    bool crash = false;      // nodes other than the first crash
+    bool freeze = false;     // nodes are suspended briefly
+    bool migrate = false;    // grains migrate to other nodes
+    bool drain = false;      // nodes drain and are replaced
+    bool partition = false;  // long cuts between nodes or from the store, which cause evictions
+    bool failover = false;   // the store fails over to a standby that lacks the last writes
     bool hangup = false;     // connections of `std.net` are reset
-    // For tests of the simulator: a bug that strikes now and then, whatever the seed.
+    // A deliberate bug that is injected under every seed, to test that the simulator finds it.
     std::optional<Faults::Site> planted;
     bool always = false;
 
-    // `all`, `none` or some of the words with commas between. `all` leaves out
-    // `refuse`, `crash`, `drain`, `partition`, `hangup` and `failover`, which a program must
-    // expect.
+    // Parses `all`, `none` or a comma-separated list of kinds. `all` excludes `refuse`, `crash`,
+    // `drain`, `partition`, `hangup` and `failover`, because a program must be written to tolerate
+    // them.
     static FaultKinds named(std::string_view list);
-    // Empty if the list can be read.
+    // Returns why the list is invalid, or an empty string.
     static std::string problem_with(std::string_view list);
-    // A quarter of the seeds have a kind, unless it is `always`.
+    // Returns the kinds that are enabled for this seed. Each requested kind is enabled for a
+    // quarter of the seeds, or for all seeds if `always` is set.
     FaultKinds chosen_by(std::uint64_t seed) const;
 };
 

@@ -84,7 +84,7 @@ public:
     void stop() override { network_.close(node_, false); }
 
 private:
-    // Every host is this world, so only the port counts.
+    // All host names refer to the simulated world, so only the port matters.
     static std::string place_of(std::string const& address)
     {
         return address.substr(address.rfind(':') == address.npos ? 0 : address.rfind(':'));
@@ -99,7 +99,7 @@ std::unique_ptr<Net> SimNetwork::open(std::size_t node)
     return std::make_unique<NodeNet>(*this, node);
 }
 
-// Mostly as within a building, now and then as across the world.
+// The delay is usually that of a LAN, and occasionally that of an intercontinental link.
 std::int64_t SimNetwork::delay()
 {
     std::uint64_t const max_delay = random_.next() % 16 == 0 ? 200'000'000 : 1'000'000;
@@ -185,7 +185,7 @@ void SimNetwork::deliver(std::shared_ptr<Pipe> const& pipe)
             notify_sent(pipe);
         }
         pipe->under_way -= piece.size();
-        // The reader may close the stream, and with it end itself.
+        // Copy the callback, because it may close the stream and thereby destroy itself.
         auto const reader = pipe->reader;
         reader(piece);
     }

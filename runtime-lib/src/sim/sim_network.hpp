@@ -1,7 +1,7 @@
 #pragma once
-// SimNetwork: the byte streams of a simulated world, between its nodes or of `std.net`. Bytes take
-// a while, come in pieces of any size, and wait where a link is cut in their direction. One thread
-// uses it; it outlives the nodes.
+// SimNetwork simulates byte streams, either between the nodes of a world or for `std.net`. Bytes
+// are delayed, arrive in pieces of any size, and are held back while their direction of a link is
+// cut. It is not thread-safe, and it must outlive the nodes.
 
 #include <cstdint>
 #include <functional>
@@ -24,24 +24,25 @@ public:
     SimNetwork(SimNetwork const&) = delete;
     SimNetwork& operator=(SimNetwork const&) = delete;
 
-    // As the node sees it. A node that has crashed comes back under another number.
+    // Returns the network as the given node sees it. A crashed node's number is never reused.
     std::unique_ptr<Net> open(std::size_t node);
 
-    // In one direction.
+    // Cuts the link in one direction.
     void cut(std::size_t from, std::size_t to) { cut_.emplace(from, to); }
     bool has_cuts() const noexcept { return !cut_.empty(); }
-    // The links from one node, or from all.
+    // Restores the links from one node, or by default from all nodes.
     void heal(std::size_t from = Timeline::no_node);
-    // Ends all streams; what is on its way is lost.
+    // Resets all streams. Bytes in transit are lost.
     void reset();
-    // Its streams end at their other side, unless its machine has gone too.
+    // Disconnects a node. The other ends see their streams close, unless `is_silent` simulates the
+    // loss of the whole machine.
     void close(std::size_t node, bool is_silent);
-    // Now and then a write takes half a second, or resets its connection.
+    // These make an occasional write take half a second, or reset its connection.
     bool stalls = false;
     bool hangs_up = false;
-    // Readers hear of each end twice.
+    // Makes readers see the end of each stream twice.
     bool doubles_ends = false;
-    // Each connection has two.
+    // Returns the number of open streams; each connection has two.
     std::size_t open_streams() const noexcept { return open_streams_; }
 
 private:
@@ -52,12 +53,12 @@ private:
         std::size_t from;
         std::size_t to;
         std::function<void(std::string_view)> reader{};
-        std::vector<std::string> waiting{}; // for a reader, or for the link
+        std::vector<std::string> waiting{}; // pieces that wait for a reader or a healed link
         std::int64_t last_due = 0;
-        bool ended = false;  // for its writer
-        bool broken = false; // what was on its way is lost
+        bool ended = false;  // the writer has closed it
+        bool broken = false; // it was reset, and bytes in transit are lost
         bool is_paused = false;
-        bool is_unread = false; // for good
+        bool is_unread = false; // the reader has closed it
         std::size_t under_way = 0;
         std::function<void()> all_sent{};
         std::weak_ptr<Pipe> back{};

@@ -1,6 +1,6 @@
 #pragma once
-// Timeline: calls at later instants of virtual time, in the order they are due. Each belongs to the
-// node it happens on, or to nobody; those of a node that has crashed never come.
+// Timeline runs scheduled calls in the order of their virtual time. Each call belongs to the node
+// on which it happens, or to no node. The calls of a crashed node are discarded.
 
 #include <algorithm>
 #include <cstdint>
@@ -17,7 +17,7 @@ namespace janus::detail {
 class Timeline {
 public:
     static constexpr std::size_t no_node = SIZE_MAX;
-    static constexpr std::size_t fault_schedule = SIZE_MAX - 1; // what is done to the nodes
+    static constexpr std::size_t fault_schedule = SIZE_MAX - 1; // owns the injected faults
 
     explicit Timeline(ManualClock& clock) : clock_(clock) {}
 
@@ -32,7 +32,7 @@ public:
     {
         thaw(node);
         forgotten_.insert(node);
-        // What a call holds may plan further ones when it is destroyed.
+        // Destroy the calls after the loop, because their destructors may schedule further calls.
         std::vector<std::function<void()>> forgotten;
         for (auto call = calls_.begin(); call != calls_.end();) {
             if (call->second.node == node) {
@@ -43,7 +43,7 @@ public:
             }
         }
     }
-    // Its calls wait meanwhile, and then come before all others.
+    // Holds back the node's calls until `thaw`, after which they run before all other calls.
     void freeze(std::size_t node) { frozen_[node]; }
     void thaw(std::size_t node)
     {
@@ -54,7 +54,7 @@ public:
         }
     }
     std::size_t size() const noexcept { return calls_.size(); }
-    // INT64_MAX if there is none.
+    // Returns the time of the next call, or INT64_MAX if there is none.
     std::int64_t next() const noexcept
     {
         return calls_.empty() ? INT64_MAX : calls_.begin()->first;

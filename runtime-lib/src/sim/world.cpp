@@ -10,7 +10,7 @@ namespace janus::detail {
 
 namespace {
 
-// Off by up to 1 %, and by up to ten minutes.
+// A clock whose rate is off by up to 1 % and whose wall time is off by up to ten minutes.
 class DriftingClock final : public Clock {
 public:
     DriftingClock(Clock& truth, std::uint64_t seed)
@@ -35,7 +35,7 @@ private:
 struct World::Machine {
     SeededRandom random;
     SimFaults faults;
-    DriftingClock clock; // of its membership
+    DriftingClock clock; // used only for membership and leases
     MemoryFileSystem files;
     std::unique_ptr<Stores> stores;
     std::unique_ptr<Net> net;
@@ -65,7 +65,9 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
         check_progress();
     };
     store_.stored = [this](std::uint64_t write_id) { checks_.commits.stored(write_id); };
-    if (settings_.nodes > 1) { // observed messages take no short cuts, which need their runs too
+    // A single node is not observed, because observing bypasses the fast paths for messages, and
+    // those need testing too.
+    if (settings_.nodes > 1) {
         executor_.observe_with(observer_);
         executor_.after_each_turn([this] { checks_.backpressure.drop_recovered_mailboxes(); });
     }
@@ -82,7 +84,7 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
 World::~World()
 {
     stop();
-    // What is on its way holds streams, and those the network.
+    // Discard the scheduled calls first, because they hold streams, which refer to the network.
     for (std::size_t i = nodes_.size(); i-- > 0;) {
         timeline_.forget(i);
         nodes_[i]->system = nullptr;
@@ -198,12 +200,12 @@ void World::crash(std::size_t number, bool with_machine)
 {
     Machine& gone = *nodes_[number];
     Runtime const* const runtime = &gone.system->runtime();
-    Observing const observing(&observer_); // it drops what it has
+    Observing const observing(&observer_); // the checks must see the dropped messages
     checks_.backpressure.forget(*runtime);
     network_.close(number, with_machine);
     gone.system->node().crash();
     gone.system = nullptr;
-    executor_.forget(runtime); // its end has made cells ready
+    executor_.forget(runtime); // the destruction has made some cells ready
 }
 
 void World::drain(std::size_t number)
@@ -212,7 +214,7 @@ void World::drain(std::size_t number)
     leave_when_drained(number);
 }
 
-// As `Node::stop` does, which would block the one thread.
+// Polls through the steps of `Node::stop`, which itself would block the only thread.
 void World::leave_when_drained(std::size_t number)
 {
     timeline_.at(timeline_.now() + 10'000'000, number, [this, number] {
@@ -257,7 +259,7 @@ void World::check_progress()
     bool is_calm = !network_.has_cuts() && !store_.has_cuts() && !executor_.has_frozen();
     for (std::size_t const number : living()) {
         if (store_.is_behind(number)) {
-            recovers_until_ = verdict_.now() + 5'000; // it waits for members that nobody lists
+            recovers_until_ = verdict_.now() + 5'000; // the node waits for unlisted members
             checks_.order.forget_taken();
         }
         is_calm = is_calm && !member(number).placement().host.is_stopping();
@@ -293,7 +295,7 @@ void World::stop()
     Node::stop_programs(stopping);
 }
 
-// Each pair has a connection for messages, and one for the probes of either.
+// Each pair of nodes has one connection for messages and one for each node's probes.
 std::string World::leak()
 {
     std::vector<Peers*> const nodes = living_peers();

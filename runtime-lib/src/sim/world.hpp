@@ -1,7 +1,8 @@
 #pragma once
-// World: the nodes of a cluster on one thread and one virtual clock, with a network and a store
-// that a simulation can disturb. The first node runs the program; the others host grains. They
-// join, probe and vote as real ones do. The same seed gives the same run. One thread uses it.
+// World runs the nodes of a cluster on one thread and one virtual clock, with a network and a store
+// into which faults can be injected. The first node runs the program, and all nodes host grains.
+// The nodes join, probe and vote with the real code. The same seed always produces the same run. It
+// is not thread-safe.
 
 #include <cstdint>
 #include <memory>
@@ -30,41 +31,44 @@ public:
         std::size_t nodes = 1;
         FaultKinds faults{};
         SimLimits limits{600'000, 50'000'000};
-        Options options{};                  // of each node
+        Options options{};                  // used by every node
         std::uint64_t failing_exchange = 0; // see ModelStore
     };
 
-    // Both outlive it, and get what all nodes write.
+    // All nodes write to `log` and `output`, which must outlive the world.
     World(std::uint64_t seed, Settings settings, Log& log, Output& output, SimEvents& events,
           ManualClock& clock);
     ~World();
     World(World const&) = delete;
     World& operator=(World const&) = delete;
 
-    // Not one that has crashed.
+    // The node must not have crashed.
     ActorSystem& node(std::size_t number);
     std::size_t size() const noexcept { return nodes_.size(); }
     SimExecutor& executor() noexcept { return executor_; }
-    // With several nodes only.
+    // These two require a world with several nodes.
     ClusterMember& member(std::size_t number);
     Peers& peers(std::size_t number);
     std::vector<std::size_t> living() const;
-    // All living nodes serve, none drains, and they know that they are the members.
+    // Returns whether all live nodes hold a lease, none is draining, and all have the current
+    // membership view, in which exactly they are active.
     bool is_stable();
-    // False if that takes more than five minutes.
+    // Returns false if the world is not stable within five minutes of virtual time.
     bool run_until_stable();
 
-    // Between two turns, after so much virtual time: the moment for what follows.
+    // Runs `call` between two turns after the given virtual time. Use it to inject the faults
+    // below.
     void after(Duration time, std::function<void()> call);
-    // Its process ends at once, and perhaps its machine. Another one may take its place.
+    // Ends the node's process at once. With `with_machine`, other nodes do not see its connections
+    // close.
     void crash(std::size_t number, bool with_machine = false);
-    // It ends when its grains have moved.
+    // Drains the node, which ends when its grains have migrated.
     void drain(std::size_t number);
-    // It offers everything, unless it says what.
+    // Starts another node and returns its number. If `offers` is empty, it has every capability.
     std::size_t start_another(List<String> offers = {});
-    // It takes no turns for so long, as if its process were stopped.
+    // Suspends the node for the given time, as if its process were stopped.
     void freeze(std::size_t number, Duration time);
-    // In one direction.
+    // Cuts the link in one direction.
     void cut(std::size_t from, std::size_t to) { network_.cut(from, to); }
     // Ends all cuts and freezes.
     void heal();
@@ -72,13 +76,13 @@ public:
     SimNetwork& sockets() noexcept { return sockets_; }
     ModelStore& store() noexcept { return store_; }
 
-    // Heals everything, and stops the nodes in an orderly way, the first one first.
+    // Heals all faults and shuts the nodes down in order, beginning with the first.
     void stop();
-    // After `stop`: lets the last bytes arrive, and looks for leaks.
+    // Lets the last bytes arrive and checks for leaks. Call it after `stop`.
     void settle();
-    // The first invariant that did not hold, see invariants.hpp and checks/; else empty.
+    // Returns the first violated invariant (see invariants.hpp and checks/), or an empty string.
     std::string const& violation() const noexcept { return verdict_.violation(); }
-    // 1 if a root supervisor has given up, else 0.
+    // Returns 1 if a root supervisor has given up, and 0 otherwise.
     int exit_code();
 
 private:
@@ -108,8 +112,8 @@ private:
     SimNetwork network_;
     SimNetwork sockets_;
     ModelStore store_;
-    std::int64_t last_progress_check_ = 0; // for progress, in milliseconds
-    std::int64_t recovers_until_ = 0;      // from a failover
+    std::int64_t last_progress_check_ = 0; // time of the last progress check, in milliseconds
+    std::int64_t recovers_until_ = 0;      // end of the recovery from a failover
     bool has_stopped_ = false;
     std::vector<std::unique_ptr<Machine>> nodes_;
 };

@@ -1,7 +1,8 @@
 #pragma once
-// BackpressureCheck, invariant 8: a node that has overfilled a grain's mailbox sends no more to it,
-// once it has had time to hear of that. Only for grains: a plain actor's senders may be unable to
-// wait, but between nodes a grain's messages can always stay where they are.
+// BackpressureCheck verifies invariant 8: a node that has overfilled a grain's mailbox stops
+// sending to it once it has had time to be notified. Only grains are checked. The senders of a
+// plain actor may be unable to wait, whereas a grain's messages can always stay on the sending
+// node.
 
 #include <vector>
 
@@ -14,9 +15,10 @@ class BackpressureCheck {
 public:
     explicit BackpressureCheck(Verdict& verdict) : verdict_(verdict) {}
 
-    // Before it is put into the mailbox.
+    // Call it before the message is put into the mailbox. `left` is when the message was sent.
     void arrives(Crossing const& message, std::int64_t left);
-    // After each turn, for a moment of room lets the senders go on.
+    // Call it after each turn, because even a moment of free capacity allows the senders to
+    // continue.
     void drop_recovered_mailboxes();
     void forget(Runtime const& node);
 

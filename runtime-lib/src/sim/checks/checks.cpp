@@ -11,7 +11,7 @@ namespace janus::detail {
 
 namespace {
 
-// Null if the cell is not that of a grain in a cluster.
+// Returns null unless the cell belongs to a grain in a cluster.
 GrainActivation* grain_in(Cell* cell)
 {
     bool const is_grain =
@@ -53,7 +53,7 @@ void Checks::wakes(GrainActivation& grain)
     progress.wakes(grain);
 }
 
-// A node that is alone has a store of its own, which tells us nothing.
+// A node outside of a cluster has its own store, which does not report its writes to the checks.
 void Checks::writes(GrainActivation& grain, std::uint64_t write_id)
 {
     if (grain.route() != nullptr) {

@@ -1,7 +1,7 @@
 #pragma once
-// Checks: the witness of all nodes of a simulated world. It hands what it hears to the checks in
-// this folder, one for each invariant; docs/guides/simulator.md lists them. They know nothing of
-// the program, and keep their own books instead of asking the code that they check.
+// Checks observes all nodes of a simulated world and forwards each event to the checks in this
+// folder, one for each invariant in docs/guides/simulator.md. The checks know nothing about the
+// program, and keep their own records instead of trusting the code under test.
 
 #include <map>
 
@@ -36,7 +36,7 @@ public:
                     std::vector<ChildRules> children) override;
     void supervisor_event(Cell& cell, TraceEvent const& event) override;
 
-    // These also hear from the world.
+    // These are public because World also reports events to them.
     OrderCheck order;
     CommitCheck commits;
     BackpressureCheck backpressure;

@@ -15,7 +15,7 @@ void CommitCheck::mark(GrainActivation& grain, std::shared_ptr<Writes> const& wr
     }));
 }
 
-// A turn that only reads may tell of what those before it have written.
+// A read-only turn needs a marker too, because it may reveal what earlier turns have written.
 void CommitCheck::takes(GrainActivation& grain)
 {
     if (auto const known = grains_.find(&grain);

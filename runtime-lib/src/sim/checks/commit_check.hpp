@@ -1,6 +1,7 @@
 #pragma once
-// CommitCheck, invariant 3: nothing that a grain holds back goes out before the store has all that
-// the grain had written by then. A marker lies among the effects and shares their fate.
+// CommitCheck verifies invariant 3: a grain's held effects are not released before the store has
+// everything that the grain had written by then. It adds a marker to the held effects, which is
+// released or dropped together with them.
 
 #include <map>
 #include <memory>
@@ -17,16 +18,16 @@ public:
     void wakes(GrainActivation& grain) { grains_.erase(&grain); }
     void takes(GrainActivation& grain);
     void writes(GrainActivation& grain, std::uint64_t write_id);
-    // By the store itself. It includes the earlier writes that were merged into it.
+    // The store calls this when a write is durable, including the earlier writes merged into it.
     void stored(std::uint64_t write_id);
 
 private:
-    // Of one incarnation, counted from 1.
+    // The writes of one activation, numbered from 1.
     struct Writes {
         std::string grain;
         std::uint64_t begun = 0;
         std::uint64_t stored = 0;
-        std::map<std::uint64_t, std::uint64_t> open{}; // their ids, by number
+        std::map<std::uint64_t, std::uint64_t> open{}; // ids of unstored writes, by number
     };
     struct Write {
         std::shared_ptr<Writes> of;

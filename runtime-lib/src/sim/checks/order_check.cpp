@@ -10,7 +10,7 @@ namespace janus::detail {
 
 namespace {
 
-// The same on all nodes.
+// Returns a name for the receiver that is the same on all nodes.
 std::string receiver_name(Address receiver, NodeId home)
 {
     if (!receiver.is_grain()) {
@@ -51,7 +51,8 @@ std::optional<std::int64_t> OrderCheck::arrives(Crossing const& message)
     if (way == under_way_.end()) {
         return {};
     }
-    // Those before it were refused, or it has passed them: then they will be missed here.
+    // Earlier messages are discarded. Either they were refused, or this message has overtaken them,
+    // in which case they are reported when they arrive.
     std::list<UnderWay>& sent = way->second;
     auto const found =
         std::ranges::find(sent, std::hash<std::string_view>()(message.bytes), &UnderWay::hash);
@@ -61,7 +62,7 @@ std::optional<std::int64_t> OrderCheck::arrives(Crossing const& message)
     }
     UnderWay const arrived = *found;
     sent.erase(sent.begin(), std::next(found));
-    if (message.delay <= 0) { // a timer takes its place in the order when it fires
+    if (message.delay <= 0) { // a timer is ordered only when it fires
         stamps_[&message.envelope] = arrived.stamp;
     }
     return arrived.left;
@@ -71,7 +72,7 @@ void OrderCheck::takes(Cell& cell, Envelope const& envelope)
 {
     Address const receiver = address_of(cell);
     if (!receiver.is_grain() && !stamps_.contains(&envelope)) {
-        return; // it has been in this one mailbox only, as all others of its node
+        return; // a local message to a plain actor passes through only one mailbox
     }
     NodeId const here = cell.runtime->nodes->home_of({});
     auto const [last_taken, serial] = stamp_of(envelope, here, receiver_name(receiver, here));

@@ -1,7 +1,8 @@
 #pragma once
-// OrderCheck, invariant 6: what one node sends to one receiver is taken in order, and nothing
-// twice. A message gets a serial number when it is first seen, and keeps that over any number of
-// borders. The number is in no frame: a message that arrives is known by its bytes.
+// OrderCheck verifies invariant 6: the messages from one node to one receiver are handled in order,
+// and none twice. A message gets a serial number when it is first seen, and keeps it across any
+// number of nodes. Frames do not carry the number, so an arriving message is recognized by a hash
+// of its bytes.
 
 #include <list>
 #include <map>
@@ -19,18 +20,21 @@ public:
     explicit OrderCheck(Verdict& verdict) : verdict_(verdict) {}
 
     void departs(Crossing const& message);
-    // When it has left; nothing if no simulated node has sent it.
+    // Returns when the message was sent, or nothing if no simulated node has sent it.
     std::optional<std::int64_t> arrives(Crossing const& message);
     void overtakes(Envelope const& envelope) { stamps_[&envelope] = {}; }
     void takes(Cell& cell, Envelope const& envelope);
-    // Also when its node crashes.
+    // It is also called for the messages of a node that crashes.
     void drops(Envelope const& envelope) { stamps_.erase(&envelope); }
-    // A failover may undo the turns that took them, and revive a host that has older ones.
+    // Forgets which messages were handled. A failover may undo those turns, and revive a host that
+    // still holds older messages.
     void forget_taken();
 
 private:
     struct Stamp {
-        std::uint64_t* last_taken = nullptr; // of its origin, by its receiver; null: in any order
+        // Points to the last serial handled for this origin and receiver; null if any order is
+        // allowed.
+        std::uint64_t* last_taken = nullptr;
         std::uint64_t serial = 0;
     };
     struct UnderWay {
@@ -39,7 +43,7 @@ private:
         std::int64_t left;
     };
 
-    // The envelope loses it.
+    // Removes and returns the envelope's stamp, or returns a new stamp if it has none.
     Stamp stamp_of(Envelope const& envelope, NodeId here, std::string const& receiver);
 
     Verdict& verdict_;

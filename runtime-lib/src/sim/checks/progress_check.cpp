@@ -9,9 +9,11 @@ namespace janus::detail {
 
 namespace {
 
-// A move is given up after a second, and takes a dozen trips to nodes and store of up to 200 ms.
+// A migration aborts after a second, and needs a dozen trips to nodes or the store, each of up to
+// 200 ms.
 constexpr std::int64_t max_pause = 4'000;
-// A reminder that no node has in memory is looked for every second, when it is a second late.
+// The scan for reminders that no node has in memory runs every second, and finds those that are a
+// second late.
 constexpr std::int64_t max_reminder_delay = 4'000 + max_pause;
 
 } // namespace
@@ -37,7 +39,8 @@ void ProgressCheck::reminds(GrainActivation const& grain, std::int64_t due)
     }
 }
 
-// Under another `@persist` a row may show a reminder that has rung, or is forgotten.
+// Only `Persist::turn` is checked. In other modes a row may show a reminder that has already fired
+// or was cancelled.
 ProgressCheck::Grains ProgressCheck::overdue(std::map<StoreKey, StoreRow> const& rows,
                                              MembershipView const& membership) const
 {

@@ -1,7 +1,7 @@
 #pragma once
-// ProgressCheck, invariants 12 and 15: a grain that is free gets the messages that wait for it on
-// any node, whether it moves or not, and its reminders, but none before its time. How long it is
-// busy is up to the program, and does not count.
+// ProgressCheck verifies invariants 12 and 15: a grain that is not busy receives the messages that
+// wait for it on any node, even while it migrates, and receives its reminders, but never early.
+// Time that the grain spends in its handlers depends on the program and does not count.
 
 #include <map>
 #include <set>
@@ -17,16 +17,16 @@ public:
     explicit ProgressCheck(Verdict& verdict) : verdict_(verdict) {}
 
     void wakes(GrainActivation const& grain);
-    // Also one that is refused.
+    // It is also called for a message that is refused.
     void ends_wait_of_message(GrainActivation const& grain);
     void reminds(GrainActivation const& grain, std::int64_t due);
-    // About every second, between turns.
+    // Call it about once a second, between turns.
     void check(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
                MembershipView const& membership);
 
 private:
-    using Grains = std::map<StoreKey, std::string>; // and how people write them
-    using Waits = std::map<StoreKey, std::int64_t>; // since when
+    using Grains = std::map<StoreKey, std::string>; // with their display names
+    using Waits = std::map<StoreKey, std::int64_t>; // when each wait began
 
     Grains overdue(std::map<StoreKey, StoreRow> const& rows,
                    MembershipView const& membership) const;

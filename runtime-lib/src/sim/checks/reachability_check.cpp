@@ -10,7 +10,7 @@ namespace {
 
 struct Question {
     std::string grain;
-    std::shared_ptr<Reply<NodeId>> host = std::make_shared<Reply<NodeId>>(); // made in a turn
+    std::shared_ptr<Reply<NodeId>> host = std::make_shared<Reply<NodeId>>(); // set in a turn
 
     bool is_open() const
     {
@@ -27,7 +27,7 @@ void check_reachability(std::span<Runtime* const> nodes, std::map<StoreKey, Stor
     for (Runtime* const node : nodes) {
         for (auto const& [key, row] : rows) {
             Address const grain = node->grains->find(key.type, key.key, {});
-            if (grain.cell != nullptr) { // else it is not of this program
+            if (grain.cell != nullptr) { // null for a type that this program lacks
                 open.push_back({activation_of(*grain.cell).text()});
                 post_to_route(grain, [host = open.back().host](Route& route) {
                     route.find_host(*host = Reply<NodeId>::create());

@@ -1,7 +1,7 @@
 #pragma once
-// The roll call, invariant 19: after healing each node asks for each grain, and its host answers
-// within 30 s. A message would change what the program does, so the question goes the way of one
-// up to the grain's mailbox, and wakes nobody.
+// Verifies invariant 19: after all faults are healed, every node can reach the host of every grain
+// within 30 s. A real message would affect the program, so the query takes the same path but stops
+// at the grain's mailbox and activates nothing.
 
 #include <span>
 
@@ -10,7 +10,7 @@
 
 namespace janus::detail {
 
-// Runs the world until all have answered. Not within a turn.
+// Runs the world until all hosts have replied. Do not call it within a turn.
 void check_reachability(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
                         SimExecutor& executor, Verdict& verdict);
 

@@ -146,7 +146,7 @@ void ReferenceModel::gone(Child& child, bool by_itself, bool has_done)
     }
 }
 
-// A child's own end, or a start that failed.
+// Handles a child that ended by itself or failed to start.
 void ReferenceModel::failed(Child& child, ExitReason const& reason, bool starting, std::int64_t now)
 {
     Restart const policy = child.rules->restart;
@@ -167,7 +167,7 @@ void ReferenceModel::failed(Child& child, ExitReason const& reason, bool startin
         return;
     }
     ++child.row;
-    child.grouped = child.grouped && child.waits; // else it has been started by the plan already
+    child.grouped = child.grouped && child.waits; // else the group has already started it
     child.waits = true;
     owed_.push_back({Kind::restart_planned, child.id});
 }
@@ -217,7 +217,7 @@ void ReferenceModel::child_started(Child& child, std::int64_t now)
     }
     child.doing = Doing::running;
     child.was_up = true;
-    child.grouped = child.waits; // a sibling's crash has taken it along already: it starts again
+    child.grouped = child.waits; // a sibling's crash may have scheduled another restart
     child.up_since = now;
 }
 
@@ -250,7 +250,7 @@ void ReferenceModel::child_ended(Child& child, ExitReason const& reason, std::in
     }
 }
 
-// start_child: a new member, which ranks where its pool stands.
+// Handles start_child. The new child takes its pool's position in the start order.
 void ReferenceModel::start_member(TraceEvent const& event)
 {
     std::string const id(event.id);
@@ -273,7 +273,7 @@ void ReferenceModel::start_member(TraceEvent const& event)
 void ReferenceModel::see(TraceEvent const& event)
 {
     compare(event);
-    // One after the other, as each may end the supervisor.
+    // Handle early exits one at a time, because each may end the supervisor.
     while (owed_.empty() && !initial_ && !ending_ && !early_.empty()) {
         auto const [id, reason] = early_.front();
         early_.erase(early_.begin());

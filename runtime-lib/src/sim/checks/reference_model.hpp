@@ -1,7 +1,7 @@
 #pragma once
-// A supervisor as the design describes it, without actors: it is told what happened to the
-// children and says what a supervisor must do next. Written from the rules, not from the runtime's
-// supervisor, which must agree with it event by event.
+// ReferenceModel is a model of a supervisor without any actors. It is told what happened to the
+// children, and computes what a supervisor must do next. It was written from the specification and
+// not from the runtime's supervisor, which must agree with it on every event.
 
 #include <cstddef>
 #include <cstdint>
@@ -30,9 +30,9 @@ public:
     ReferenceModel(ReferenceModel const&) = delete;
     ReferenceModel& operator=(ReferenceModel const&) = delete;
 
-    // The next event of the real supervisor. Throws Difference if the model does otherwise.
+    // Checks the real supervisor's next event. Throws Difference if the model expects another.
     void see(TraceEvent const& event);
-    // Nothing more happens until `now`. Throws Difference if something should have.
+    // Declares that nothing else happened until `now`. Throws Difference if an event was due.
     void must_be_calm(std::int64_t now) const;
     bool is_over() const { return over_; }
 
@@ -44,11 +44,11 @@ private:
         std::size_t place;
         Doing doing = Doing::down;
         bool is_member = false;
-        bool was_up = false;  // ever
-        bool ordered = false; // stop_child
-        bool rests = false;   // a transient one that ended normally
-        bool waits = false;   // for a start
-        bool grouped = false; // taken along; until it runs
+        bool was_up = false;  // has been running at least once
+        bool ordered = false; // stop_child was called for it
+        bool rests = false;   // is transient and has ended normally
+        bool waits = false;   // is waiting to be started
+        bool grouped = false; // is part of a group restart until it runs
         bool killed = false;
         std::int64_t row = 0, last_delay = 0, due = 0, up_since = -1, limit = 0;
     };
@@ -74,10 +74,10 @@ private:
     SupervisorRules const rules_;
     std::vector<ChildRules> const declared_;
     std::vector<Child> children_; // in the order of starting
-    std::deque<Step> owed_;       // must be seen at once
+    std::deque<Step> owed_;       // events that must come next
     std::vector<std::int64_t> failures_;
-    std::vector<std::pair<std::int64_t, std::int64_t>> delays_; // when, how long
-    std::vector<std::pair<std::string, ExitReason>> early_;     // ended while others started
+    std::vector<std::pair<std::int64_t, std::int64_t>> delays_; // start time and length
+    std::vector<std::pair<std::string, ExitReason>> early_; // children that ended during startup
     std::int64_t group_due_ = 0;
     bool initial_ = true, ending_ = false, over_ = false;
 };

@@ -1,6 +1,6 @@
 #pragma once
-// Verdict: the first invariant that did not hold in a simulated world, and what all checks need to
-// know to find it.
+// Verdict records the first invariant that was violated in a simulated world. It also tracks when
+// the world was calm, which the checks with time limits need to know.
 
 #include <algorithm>
 #include <string>
@@ -14,7 +14,7 @@ class Verdict {
 public:
     explicit Verdict(ManualClock& its_clock) : clock(its_clock) {}
 
-    // An empty one is none.
+    // Records the violation if it is the first. An empty string is ignored.
     void record_violation(std::string violation)
     {
         if (violation_.empty()) {
@@ -23,8 +23,9 @@ public:
     }
     std::string const& violation() const noexcept { return violation_; }
 
-    // No limit on time holds while nodes are cut off, frozen, joining or leaving. Told about every
-    // second; a longer gap means that nobody has reached the store.
+    // Reports whether the world is calm. Time limits do not apply while nodes are cut off, frozen,
+    // joining or leaving. It is called about once a second, so a longer gap means that no node has
+    // reached the store.
     void see(bool is_calm)
     {
         if (!is_calm || now() - seen_ > 2'000) {
@@ -32,7 +33,7 @@ public:
         }
         seen_ = now();
     }
-    // How many milliseconds between the two instants are known to be calm, without a break.
+    // Returns the milliseconds of uninterrupted calm that are known between the two times.
     std::int64_t calm_time(std::int64_t from, std::int64_t until) const
     {
         return std::min(until, seen_) - std::max(from, calm_since_);
