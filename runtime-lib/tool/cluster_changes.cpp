@@ -1,4 +1,4 @@
-// The commands of `janusc cluster` that change the roster. Nodes read it once a second.
+// The commands of `janusc cluster` that change the membership view, which nodes read every second.
 
 #include <fmt/format.h>
 
@@ -67,7 +67,7 @@ int drain_node(Command const& command)
         "the node has not left within a minute; see its log, and `janusc cluster doctor`");
 }
 
-// The operator's word stands in for a proof of death.
+// The operator's assurance replaces a proof that the node is dead.
 int evict_node(Command const& command)
 {
     return change_membership(command, [&](ClusterView& view) {

@@ -1,4 +1,4 @@
-// The commands of `janusc cluster` that only look.
+// The read-only commands of `janusc cluster`.
 
 #include <ctime>
 #include <iostream>
@@ -13,7 +13,7 @@ namespace janus::tool {
 
 namespace {
 
-// Under their keys as headings, or a line of JSON for each.
+// Prints a table whose headings are the rows' keys, or one line of JSON for each row.
 int print_rows(Command const& command, std::vector<json::object> rows)
 {
     if (command.as_json || rows.empty()) {
@@ -51,7 +51,7 @@ std::string time_text(std::int64_t milliseconds)
             std::strftime(text.data(), text.size(), "%FT%TZ", ::gmtime_r(&time, &parts))};
 }
 
-// Those whose last attempt has failed, and who should be about to make another.
+// Returns the nodes that have recently failed to join, and are probably about to try again.
 std::set<std::string> kept_out(detail::MembershipView const& membership)
 {
     std::int64_t const lately = detail::RealClock().wall_nanoseconds() / 1'000'000 - 30'000;

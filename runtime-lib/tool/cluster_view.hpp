@@ -1,5 +1,5 @@
 #pragma once
-// ClusterView: the table of members at one moment. Members throw Problem.
+// ClusterView is a snapshot of the membership table. Its member functions throw Problem.
 
 #include <algorithm>
 #include <set>

@@ -20,7 +20,8 @@ int verify(Command const& command);
 int dump(Command const& command);
 int restore(Command const& command);
 
-// `janusc cluster`: through the store, so they work on any machine that may use that.
+// The commands of `janusc cluster`. They use only the store, so they work on any machine that can
+// reach it.
 int show_status(Command const& command);
 int show_nodes(Command const& command);
 int show_grains(Command const& command);

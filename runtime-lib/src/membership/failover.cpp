@@ -1,5 +1,5 @@
-// A member whose store has gone on to a standby. It writes back what that lacks, and says so with
-// its beats; grains change their owners again when all members have.
+// Handles a failover of the store to a standby. Each member writes back what the standby lacks and
+// reports that in its heartbeats. Grains may change owners again once all members have done so.
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 
 namespace janus::detail {
 
-// After each beat, before `membership_` has learnt from it.
+// Called after each heartbeat, before `membership_` is updated from its result.
 void Membership::follow_timeline(std::uint64_t timeline)
 {
     if (timeline == 0) {
@@ -16,7 +16,7 @@ void Membership::follow_timeline(std::uint64_t timeline)
     if (timeline_ == 0) {
         store_.stay_on(recovered_ = timeline);
     } else if (timeline != timeline_ && stored_.find(self_) != nullptr && !stored_.is_live(self_)) {
-        store_.forget(); // the others have gone on without it
+        store_.forget(); // the other members have continued without this node
     } else if (timeline != timeline_ && !stored_.follows(membership_)) {
         unlisted_until_ = now() + 5'000;
     }
@@ -62,14 +62,14 @@ void Membership::recovered(std::uint64_t timeline, RecoveringStore::Recovery con
     }
 }
 
-// The former server may have had its death, and other nodes its grains.
+// The former server may have recorded this node's death, and other nodes may have taken its grains.
 bool Membership::may_have_died(std::uint64_t timeline) const
 {
     return timeline_ != 0 && timeline != timeline_ && membership_.is_active(self_) &&
            (lapsed_ > contact_ || !lease_.is_held());
 }
 
-// Rows and roster may name other owners and members than this node believes in.
+// Rejoins, because the store may now name other owners and members than this node knows.
 void Membership::rejoin_after_loss()
 {
     peers_.runtime().metrics.store_rollbacks.increment();

@@ -39,8 +39,8 @@ bool Heartbeats::is_heartbeating(NodeId node) const
     return all_.contains(node) && all_.at(node).has_risen;
 }
 
-// It counts its patience from an earlier moment, and 5 % outweigh the clocks. After a power cut the
-// store's own clock says that most of that has passed.
+// The member counts its grace period from an earlier moment than this node does, and the extra 5 %
+// cover clock drift. After a power cut, the heartbeat's age on the store's clock shortens the wait.
 bool Heartbeats::is_silent(Member const& member, std::int64_t grace_period) const
 {
     if (!all_.contains(member.id)) {
@@ -58,7 +58,7 @@ std::vector<NodeId> Heartbeats::obsolete(MembershipView const& membership) const
 {
     std::vector<NodeId> found;
     for (auto const& [node, watched] : all_) {
-        // One that is not listed may be about to join.
+        // A node that is not listed may be about to join, so its heartbeat is kept for an hour.
         if (membership.find(node) != nullptr ? !membership.is_live(node)
                                              : watched.last.age > 3'600'000) {
             found.push_back(node);

@@ -1,6 +1,6 @@
 #pragma once
-// Heartbeats: the counters in the table as one node has watched them, on its own clock, in
-// milliseconds. One thread uses it.
+// Heartbeats tracks how the heartbeat counters in the membership table change, in milliseconds on
+// this node's clock. It is not thread-safe.
 
 #include <map>
 
@@ -11,18 +11,19 @@ namespace janus::detail {
 
 class Heartbeats {
 public:
-    // `after_gap`: this node has not seen the table for a while, and nobody else may have either.
+    // `after_gap` means that this node has not reached the table for a while. Other nodes may not
+    // have either, so earlier observations are discarded.
     void observe(std::vector<Heartbeat> all, std::int64_t now, bool after_gap);
 
     std::uint64_t counter_of(NodeId node) const;
-    // See NodeReport; 0 if it has said nothing.
+    // Returns the timeline from the node's NodeReport, or 0 if it has not reported any.
     std::uint64_t timeline_of(NodeId node) const;
     bool has_ended(NodeId node) const;
-    // Its counter has just been seen to rise.
+    // Returns whether the node's counter rose in the last observation.
     bool is_heartbeating(NodeId node) const;
-    // For so long that it has stopped serving by itself.
+    // Returns whether the member has been silent for so long that its lease must have expired.
     bool is_silent(Member const& member, std::int64_t grace_period) const;
-    // Of nodes that are gone.
+    // Returns the nodes that are gone and whose heartbeats can be deleted.
     std::vector<NodeId> obsolete(MembershipView const& membership) const;
     std::map<NodeId, std::int64_t> loads() const;
 

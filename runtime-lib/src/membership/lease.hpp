@@ -1,6 +1,6 @@
 #pragma once
-// Lease: as which member, and until when, the grains of this node may answer. The network's thread
-// writes it; any thread reads.
+// Lease records as which member, and until when, the grains of this node may reply. The network
+// thread writes it, and any thread may read it.
 
 #include <atomic>
 
@@ -15,7 +15,7 @@ public:
     explicit Lease(Clock& clock) : clock_(clock) {}
 
     NodeId holder() const noexcept { return holder_.load(); }
-    // The time first: it may be that of the next holder.
+    // The expiry is read before the holder, because it may already belong to the next holder.
     bool is_held_by(NodeId member) const noexcept
     {
         return clock_.boot_nanoseconds() / 1'000'000 < until_.load() && holder() == member;

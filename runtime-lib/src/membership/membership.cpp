@@ -25,7 +25,7 @@ void Membership::start()
 
 void Membership::begin_as_new_member()
 {
-    // First, for the store takes the end of the former number for proof of a death.
+    // Revoke the lease first, because releasing the former id in the store proves this member dead.
     lease_.revoke();
     if (self_ != 0) {
         store_.renew_owner();
@@ -78,7 +78,7 @@ void Membership::learn(MembershipView membership)
     if (membership.view <= membership_.view) {
         return;
     }
-    // Probes may have told of a death that a failover has taken back.
+    // Probes may have reported a death that a failover has since undone.
     knows_revived_ =
         knows_revived_ || std::ranges::any_of(membership_.members, [&](Member const& one) {
             return !one.is_live() && membership.is_live(one.id);
@@ -136,7 +136,7 @@ void Membership::exchange()
     request.report = report.bytes();
     request.forgotten = heartbeats_.obsolete(stored_);
     is_exchanging_ = true;
-    // Who waits for its turn to join looks more often.
+    // A node that is waiting to join polls more often.
     next_heartbeat_ =
         now() + (membership_.is_active(self_) ? heartbeat_period - 50 : heartbeat_period / 5);
     table_->exchange(std::move(request),
@@ -150,7 +150,7 @@ void Membership::exchange()
                      });
 }
 
-// `view` is what this node knew when it asked.
+// `view` is the version that this node knew when it sent the request.
 void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t view)
 {
     std::optional<MembershipView> found =
@@ -171,8 +171,8 @@ void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t 
         log_once(LogLevel::warning, result.warning);
     }
     std::uint64_t const counter = heartbeats_.counter_of(self_);
-    // A failover may bring back a member whose heartbeat is then deleted: it is silent all the
-    // same.
+    // A failover may restore a member whose heartbeat is then deleted. That member must still count
+    // as silent.
     for (Member const& member : found->members) {
         if (member.is_live() &&
             std::ranges::count(result.heartbeats, member.id, &Heartbeat::node) == 0) {

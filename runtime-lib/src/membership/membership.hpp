@@ -1,8 +1,9 @@
 #pragma once
-// Membership: this node as a member of its cluster. Each second it beats in the table and reads it;
-// whenever the roster differs from what this node knows (a death, a vote, its own joining or
-// leaving), it proposes another by compare-and-swap. Declared dead, it joins again as a new member.
-// On the network's thread, so that busy workers do not look like death.
+// Membership keeps this node in its cluster. Every second it writes a heartbeat and reads the
+// membership table. When the stored view lacks something that this node knows (a death, a vote, its
+// own joining or leaving), it proposes a new view by compare-and-swap. If the node is declared
+// dead, it rejoins as a new member. It runs on the network thread, so that busy workers do not make
+// the node look dead.
 
 #include "membership/heartbeats.hpp"
 #include "membership/lease.hpp"
@@ -14,32 +15,33 @@ namespace janus::detail {
 class Membership final : Probes::Owner {
 public:
     struct Settings {
-        Member self;               // but for id and status
-        bool numbers_its_name;     // with the first free number
+        Member self;               // the id and status are filled in later
+        bool numbers_its_name;     // append the first free number to the name
         std::int64_t grace_period; // milliseconds
     };
 
     class Listener {
     public:
-        // Also when this node has become another member.
+        // Also called when this node has rejoined with a new id.
         virtual void on_membership_changed(MembershipView const& membership, NodeId self) = 0;
         virtual void loads_changed(std::map<NodeId, std::int64_t> loads) = 0;
         virtual NodeReport report() = 0;
-        // A line with the reason, and one with the remedy. It goes on trying.
+        // `why` has one line with the reason and one with a hint. The node keeps trying to join.
         virtual void cannot_join(std::string const& why) = 0;
 
     protected:
         ~Listener() = default;
     };
 
-    // All outlive it. Any thread; throws StoreError.
+    // The references must outlive this object. It may be constructed on any thread. Throws
+    // StoreError.
     Membership(Settings settings, RecoveringStore& store, Peers& peers, Clock& clock, Lease& lease,
                Listener& listener);
 
     void start();
-    // No more grains are placed here.
+    // Announces that no more grains should be placed on this node.
     void begin_draining();
-    // It serves no more, and says so.
+    // Gives up the lease and announces that this node has left.
     void leave();
 
 private:
@@ -80,32 +82,32 @@ private:
     Listener& listener_;
 
     NodeId self_ = 0;
-    std::vector<NodeId> former_selves_; // a failover may bring several back
+    std::vector<NodeId> former_selves_; // a failover may restore several former ids
     std::unique_ptr<Probes> probes_;
-    MembershipView membership_; // the newest that it has heard of
-    MembershipView stored_;     // as the table last showed it
-    std::string document_;      // the same
+    MembershipView membership_; // the newest view that this node has seen
+    MembershipView stored_;     // the view that the table last returned
+    std::string document_;      // the encoding of `stored_`
     std::uint64_t version_ = 0;
-    std::uint64_t timeline_ = 0;  // likewise
+    std::uint64_t timeline_ = 0;  // the timeline that the table last returned
     std::uint64_t recovered_ = 0; // the timeline that has all writes of this node
     bool is_recovering_ = false;
-    std::int64_t unlisted_until_ = Probes::never; // members that a failover forgot may write back
-    std::int64_t aged_ = 0;                       // when the store's recent writes were
+    std::int64_t unlisted_until_ = Probes::never; // deadline for members lost in a failover
+    std::int64_t aged_ = 0;                       // when the store last aged its recent writes
     Heartbeats heartbeats_;
 
     bool is_draining_ = false;
     bool is_leaving_ = false;
-    bool knows_revived_ = false; // a member that this one has given up for good
+    bool knows_revived_ = false; // a member that this node saw die is listed as live
     bool is_exchanging_ = false;
-    bool has_failed_ = false; // the last exchange
+    bool has_failed_ = false; // the last exchange failed
     std::int64_t next_heartbeat_ = Probes::never;
-    std::int64_t contact_ = Probes::never; // when the last beat was sent that succeeded
-    std::int64_t lapsed_ = Probes::never;  // when it last was without its lease
-    std::int64_t listed_ = Probes::never;  // when it first saw itself in the roster
+    std::int64_t contact_ = Probes::never; // when the last successful heartbeat was sent
+    std::int64_t lapsed_ = Probes::never;  // when this node was last without a lease
+    std::int64_t listed_ = Probes::never;  // when this node first appeared in the view
     std::int64_t next_attempt_ = Probes::never;
-    std::string last_logged_; // last, in the log
+    std::string last_logged_;
 
-    std::unique_ptr<MemberTable> const table_; // last: its thread calls back
+    std::unique_ptr<MemberTable> const table_; // last, because its thread calls back
 };
 
 } // namespace janus::detail

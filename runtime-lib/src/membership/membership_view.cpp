@@ -98,7 +98,8 @@ void MembershipView::remove(NodeId id, Member::Status status, String reason, std
     for (Member& member : members) {
         member.votes = member.votes.filter([id](NodeId voter) { return voter != id; });
     }
-    // The dead are remembered apart from those that left: one of them may only be frozen.
+    // Dead members have a separate quota from those that left, because a dead member may only be
+    // suspended and must still be able to learn of its death.
     if (count(status) >= max_members) {
         members.erase(std::ranges::min_element(members, {}, [status](Member const& member) {
             return std::pair(member.status != status, member.ended_at);

@@ -1,6 +1,7 @@
 #pragma once
-// Roster: who belongs to a cluster and who did lately; the document in its MemberTable. Each start
-// of a node is another member, whose status only grows. A value; reading foreign bytes is safe.
+// MembershipView lists the current and recent members of a cluster. It is the document in the
+// cluster's MemberTable. Each start of a node creates a new member, whose status only moves
+// forward. Decoding untrusted bytes is safe.
 
 #include <optional>
 #include <tuple>
@@ -23,21 +24,21 @@ struct Member {
     String name;
     String zone;
     String address;
-    String socket; // boot, network namespace and address: no two living processes share it
-    List<std::tuple<String, std::uint32_t>> types; // of grains that it can host, with revisions
+    String socket; // boot, network namespace and address; unique among live processes
+    List<std::tuple<String, std::uint32_t>> types; // hostable grain types and their revisions
     std::uint8_t status = joining;
     bool is_draining = false;
-    List<NodeId> votes;         // against it
-    String reason;              // for its end, one word
-    std::int64_t joined_at = 0; // milliseconds since 1970, only for people
+    List<NodeId> votes;         // the members that vote to evict it
+    String reason;              // one word that explains why it ended
+    std::int64_t joined_at = 0; // milliseconds since 1970, for display
     std::int64_t ended_at = 0;
 
     bool is_live() const noexcept { return status <= active; }
-    // It has withdrawn for lack of contact with the members, and will try again.
+    // Returns whether it withdrew because it could not reach all members. It will try again.
     bool has_failed_to_join() const { return reason == "unconfirmed"; }
-    // With `draining` for an active one that is.
+    // Returns the name of the status, or `draining` for an active member that drains.
     std::string_view status_text() const;
-    // Of that type; 0 if it cannot host it.
+    // Returns the member's revision of a grain type, or 0 if it cannot host that type.
     std::uint32_t revision_of(std::string_view type) const;
 
     friend bool operator==(Member const&, Member const&) = default;
@@ -58,12 +59,12 @@ struct Member {
     }
 };
 
-// What all members go by.
+// The settings that all members share.
 struct ClusterSettings {
     String name;
-    std::int64_t grace_period = 0;      // milliseconds without the store
-    bool is_rebalancing_paused = false; // no grain moves to even out the load
-    // The last move that an operator asked for: its number, type, key and target.
+    std::int64_t grace_period = 0; // milliseconds that a node serves without the store
+    bool is_rebalancing_paused = false;
+    // The last migration that an operator requested: its number, type, key and target.
     std::tuple<std::uint64_t, String, Bytes, NodeId> move;
 
     friend bool operator==(ClusterSettings const&, ClusterSettings const&) = default;
@@ -79,38 +80,40 @@ struct ClusterSettings {
 struct MembershipView {
     static constexpr std::size_t max_members = 64;
 
-    std::uint64_t view = 0; // rises with every change but those of votes
+    std::uint64_t view = 0; // the version; every change except a vote increments it
     ClusterSettings settings;
     std::vector<Member> members; // the oldest first
 
-    // Nothing if it is damaged or of a newer format. No bytes are an empty roster.
+    // Returns nothing if the document is damaged or has a newer format. An empty document is an
+    // empty view.
     static std::optional<MembershipView> read(std::string_view document);
     std::string document() const;
 
     Member const* find(NodeId id) const;
     Member* find(NodeId id);
-    // Among the living.
+    // Returns the live member with this name, or null.
     Member const* named(std::string_view name) const;
     bool is_live(NodeId id) const;
     bool is_active(NodeId id) const;
     std::size_t count(Member::Status status) const;
 
-    // No member is missing, or has gone back to an earlier status.
+    // Returns whether this view can succeed `earlier`: no live member is missing, and no status has
+    // moved backwards.
     bool follows(MembershipView const& earlier) const;
 
-    // Its votes go with it. Pointers to members are void afterwards.
+    // Ends a membership and removes the member's votes. Invalidates all pointers to members.
     void remove(NodeId id, Member::Status status, String reason, std::int64_t now);
 
     friend bool operator==(MembershipView const&, MembershipView const&) = default;
 };
 
-// What a node says of itself with each beat.
+// What a node reports about itself with each heartbeat.
 struct NodeReport {
     List<std::tuple<String, std::int64_t>> grains; // how many it hosts of each type
     List<NodeId> unreachable;
-    std::uint64_t timeline = 0; // of the store; it has all of this node's writes
+    std::uint64_t timeline = 0; // the store timeline that has all of this node's writes
 
-    // Empty if it cannot be read.
+    // Returns an empty report if the bytes are invalid.
     static NodeReport read(std::string_view bytes);
     std::string bytes() const;
     std::int64_t load() const;

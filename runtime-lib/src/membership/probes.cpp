@@ -8,12 +8,12 @@ namespace {
 
 constexpr std::int64_t probe_period = 500;
 constexpr std::int64_t grant_duration = 3'000;
-constexpr std::int64_t usable_grant_duration = 2'900; // clocks may run 1 % apart
+constexpr std::int64_t usable_grant_duration = 2'900; // allows for 1 % of clock drift
 constexpr std::int64_t recently = 1'500;
-constexpr std::int64_t removed_still_counts = 5'000; // `recently`, and then a promise
+constexpr std::int64_t removed_still_counts = 5'000; // covers `recently` plus one lease grant
 constexpr std::int64_t between_refusals = 200;
 
-// The latest instant that more than half of them reach.
+// Returns the latest time that more than half of the given times reach.
 std::int64_t of_majority(std::vector<std::int64_t> instants)
 {
     std::ranges::sort(instants, std::greater());
@@ -54,10 +54,11 @@ void Probes::tick()
         std::exchange(view_, owner_.membership().view) != owner_.membership().view;
     bool const is_active = owner_.membership().is_active(self_);
     for (auto const& [id, contact] : contacts_) {
-        if (was_away) { // the silence was ours
+        if (was_away) { // this node was suspended, so the silence proves nothing
             contact->heard = now();
         }
-        // TCP tries ever more rarely; a new connection notices at once that the way is free.
+        // Reconnect, because TCP backs off exponentially, whereas a new connection notices at once
+        // that the link has healed.
         if (now() - std::max(contact->heard, contact->dialled) > grant_duration) {
             contact->stream = nullptr;
         }
@@ -113,7 +114,7 @@ void Probes::dialled(Shared const& contact, std::unique_ptr<Stream> stream, bool
     }
 }
 
-// For a node that has this view.
+// Returns a frame for a node that has the given version of the view.
 ProbeFrame Probes::frame_for(std::uint64_t view) const
 {
     MembershipView const& membership = owner_.membership();
@@ -182,7 +183,7 @@ void Probes::read(Shared const& contact, std::string_view piece)
     }
 }
 
-// It counts from its question on, so who answers too late is silent.
+// Times count from when the probe was sent, so a member that replies too late counts as silent.
 void Probes::on_probe_reply(Contact& contact, ProbeFrame const& frame)
 {
     adopt_newer_view(frame);
@@ -203,7 +204,8 @@ void Probes::on_probe_reply(Contact& contact, ProbeFrame const& frame)
     owner_.reconsider();
 }
 
-// With a confirmed newcomer and without: it may be a member already, or never become one.
+// Requires a majority both with and without a confirmed joining node, because that node may already
+// be active or may never become so.
 std::int64_t Probes::lease_granted_until() const
 {
     std::vector<std::int64_t> active{INT64_MAX};
@@ -242,7 +244,7 @@ List<NodeId> Probes::missing() const
     return found;
 }
 
-// Refusals alone prove nothing: behind a firewall that rejects, everybody looks dead.
+// Refused connections alone prove nothing, because a rejecting firewall makes all nodes look dead.
 bool Probes::is_suspect(Contact const& contact) const
 {
     bool const is_silent =
@@ -264,7 +266,7 @@ bool Probes::votes_against(NodeId member, bool may_begin)
         return false;
     }
     Contact& contact = *known->second;
-    // A newcomer that nobody counts on gives up by itself, and says why.
+    // A joining node that has not been confirmed needs no vote. It withdraws and logs the reason.
     contact.has_vote = contact.has_vote || (may_begin && contact.counts && is_suspect(contact));
     return contact.has_vote && !is_back(contact);
 }

@@ -1,9 +1,9 @@
 #pragma once
-// Probes: the failure detector of one member. It asks every other one twice a second, on
-// connections that carry nothing else. An answer may promise "no vote against you for 3 s"; a
-// member serves while more than half have promised, and half can vote it dead, so one that was
-// replaced is silent (decision 78). Times are milliseconds on this node's clock. On the network's
-// thread.
+// Probes is the failure detector of one member. It probes every other member twice a second, on
+// dedicated connections. A reply may carry a lease grant, which means "I will not vote against you
+// for 3 s". A member serves only while it has grants from a majority, and evicting it takes the
+// votes of half the members, so an evicted member has already stopped serving (decision 78). Times
+// are milliseconds on this node's clock. It runs on the network thread.
 
 #include <map>
 #include <memory>
@@ -17,17 +17,17 @@ class Probes {
 public:
     static constexpr std::int64_t never = INT64_MIN / 2;
 
-    // The member that they work for.
+    // The member on whose behalf the probes are sent.
     class Owner {
     public:
         virtual MembershipView const& membership() const = 0;
-        // From another node, which is ahead.
+        // Adopts a newer view that another node has sent.
         virtual void learn(MembershipView membership) = 0;
-        // It knows that it is a member.
+        // Returns whether this node is sure that it is still a member.
         virtual bool may_grant_lease() const = 0;
-        // Promises, confirmations or suspicions have changed.
+        // Called when lease grants, confirmations or suspicions have changed.
         virtual void reconsider() = 0;
-        // The table may have proof of a death.
+        // Requests an early heartbeat, because the table may hold proof of a death.
         virtual void heartbeat_soon() = 0;
 
     protected:
@@ -38,22 +38,23 @@ public:
         : owner_(owner), peers_(peers), clock_(clock), self_(self)
     {}
 
-    // Call it at least four times a second, and whenever the roster has changed.
+    // Call it at least four times a second, and whenever the membership view has changed.
     void tick();
     ProbeFrame reply(NodeId prober, ProbeFrame const& probe);
 
-    // Until then more than half of the members will not vote against this one.
+    // Returns the time until which a majority of the members will not vote against this node.
     std::int64_t lease_granted_until() const;
-    // Every active member counts on this newcomer.
+    // Returns whether all other members have recently confirmed this joining node.
     bool is_confirmed() const;
-    // Active members, and those whose promises may still run.
+    // Returns the number of active members, plus removed members whose grants may still be valid.
     std::size_t electorate() const;
-    // Members that have not promised.
+    // Returns the members from which this node has no valid lease grant.
     List<NodeId> missing() const;
 
-    // Whether a vote against it should stand. A new one does from this call on.
+    // Returns whether this node votes against the member. A new vote, which `may_begin` allows,
+    // stops lease grants to that member from this call on.
     bool votes_against(NodeId member, bool may_begin);
-    // One stands that should not. Only a write that has succeeded takes it back.
+    // Returns whether a vote should be withdrawn. That takes effect only after a successful write.
     bool must_retract() const;
     void retracted(MembershipView const& written);
 
@@ -64,16 +65,16 @@ private:
         FrameReader reader;
         bool is_dialling = false;
         bool has_replied = false; // on this stream
-        bool has_hung_up = false; // since its last answer
-        bool counts = false;      // for majorities: it is active, or a newcomer that we confirmed
+        bool has_hung_up = false; // since its last reply
+        bool counts = false;      // counts for majorities: active, or joining and confirmed
         bool has_vote = false;
-        std::uint64_t view = 0; // that it has shown
+        std::uint64_t view = 0; // the version of the view that it last reported
         std::int64_t dialled = never;
         std::int64_t asked = never;
-        std::int64_t heard = never; // when the last probe was sent that it answered
+        std::int64_t heard = never; // when the last probe that it replied to was sent
         std::int64_t first_refusal = never;
         std::int64_t last_refusal = never;
-        std::int64_t received_grant_until = never; // until when
+        std::int64_t received_grant_until = never;
         std::int64_t given_grant_until = never;
         std::int64_t confirmed_us = never;
     };
@@ -96,9 +97,9 @@ private:
     Clock& clock_;
     NodeId const self_;
     std::map<NodeId, Shared> contacts_;
-    std::vector<std::int64_t> removals_; // when, of members that counted
+    std::vector<std::int64_t> removals_; // when members that counted were removed
     std::int64_t ticked_ = never;
-    std::uint64_t view_ = 0; // at that tick
+    std::uint64_t view_ = 0; // the version of the view at the last tick
 };
 
 } // namespace janus::detail

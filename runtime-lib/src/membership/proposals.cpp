@@ -1,4 +1,4 @@
-// How the roster should change, for all that this member knows.
+// Computes the changes to the membership view that this member proposes.
 
 #include <fmt/format.h>
 
@@ -10,11 +10,11 @@ void Membership::propose(TableRequest& request)
 {
     MembershipView next = stored_;
     remove_the_dead(next, request);
-    // Anything else was decided for the view that the others have seen.
+    // Any other change was decided for the stored view, so it must not be combined with a removal.
     if (next.view == stored_.view) {
         update_own_entry(next);
     }
-    // A vote of unknown outcome may still land, until the version has changed.
+    // A vote whose write had an unknown outcome may still be applied until the version changes.
     if (next != stored_ || (next.is_active(self_) && probes_->must_retract())) {
         request.document = next.document();
     }
@@ -37,7 +37,7 @@ void Membership::update_own_entry(MembershipView& next)
     }
 }
 
-// Anybody may say so, even a newcomer.
+// Any node may remove a member that is provably dead or silent, even a node that is still joining.
 void Membership::remove_the_dead(MembershipView& next, TableRequest& request) const
 {
     for (Member const& member : stored_.members) {
@@ -60,7 +60,7 @@ void Membership::remove_the_dead(MembershipView& next, TableRequest& request) co
 
 void Membership::vote(MembershipView& next)
 {
-    // Without the store a vote could not be taken back.
+    // A new vote needs recent contact with the store, because it could not be withdrawn otherwise.
     bool const may_begin = now() - contact_ < 2'000;
     for (Member& member : next.members) {
         bool const is_against = probes_->votes_against(member.id, may_begin);
@@ -77,7 +77,7 @@ void Membership::vote(MembershipView& next)
     }
 }
 
-// One newcomer at a time.
+// Only one node may be joining at a time.
 void Membership::apply_to_join(MembershipView& next)
 {
     if (is_leaving_ || listed_ != Probes::never || now() < next_attempt_ || !can_join(next) ||
@@ -104,7 +104,8 @@ void Membership::apply_to_join(MembershipView& next)
     ++next.view;
 }
 
-// A member that is in the way may be dead; only one that beats is a reason to give up.
+// A conflicting member may be dead, so only a member that still sends heartbeats is reported as an
+// error.
 bool Membership::can_join(MembershipView const& membership)
 {
     bool fits = true;
@@ -151,7 +152,7 @@ void Membership::finish_joining(MembershipView& next)
     if (probes_->is_confirmed()) {
         next.find(self_)->status = Member::active;
         ++next.view;
-    } else if (now() - listed_ > 10'000) { // others may try meanwhile
+    } else if (now() - listed_ > 10'000) { // withdraw, so that other nodes can try
         std::string names;
         for (NodeId const id : probes_->missing()) {
             names += fmt::format(" '{}' at {}", next.find(id)->name.view(),

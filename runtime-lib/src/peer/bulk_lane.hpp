@@ -1,7 +1,7 @@
 #pragma once
-// BulkLane: large frames, and those that must not overtake them. They go into the session in
-// pieces, as fast as the other side confirms, so that frames for other receivers pass in between.
-// One thread at a time uses it.
+// BulkLane queues large frames, and the frames that must not overtake them. It feeds them to the
+// ReliableLink in pieces, as fast as the other node acknowledges them, so that frames for other
+// receivers can pass in between. It is not thread-safe.
 
 #include <deque>
 #include <map>
@@ -13,7 +13,7 @@ namespace janus::detail {
 class BulkLane {
 public:
     static constexpr std::size_t piece = std::size_t{64} << 10;
-    // An answer does not know its receiver.
+    // The receiver under which replies are queued, because their real receiver is unknown.
     static constexpr Address caller{};
 
     bool holds(Address to) const { return !waiting_.empty() && receivers_.contains(key_of(to)); }
@@ -25,7 +25,7 @@ public:
     {
         return size_ != 0 && link.unacked_bytes() < 16 * piece;
     }
-    // One piece.
+    // Sends the next piece.
     void feed(ReliableLink& link);
 
 private:
@@ -33,8 +33,8 @@ private:
     static Key key_of(Address to) { return {to.generation, to.is_grain() ? 0 : to.number}; }
 
     std::deque<std::pair<Key, std::string>> waiting_;
-    std::map<Key, std::size_t> receivers_; // with the number of their frames
-    std::size_t fed_ = 0;                  // of the first
+    std::map<Key, std::size_t> receivers_; // number of queued frames for each receiver
+    std::size_t fed_ = 0;                  // bytes of the first frame that have been sent
     std::size_t size_ = 0;
 };
 

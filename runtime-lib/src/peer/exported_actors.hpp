@@ -1,6 +1,6 @@
 #pragma once
-// ExportedActors: the actors of this node that others may send to, because a reference to them has
-// left. They are forgotten when they are gone. Any thread.
+// ExportedActors lists the local actors that other nodes may send to, because a reference to them
+// has been sent. Entries are removed after their actors have ended. It is thread-safe.
 
 #include <cstdint>
 #include <unordered_map>
@@ -16,7 +16,7 @@ namespace janus::detail {
 class ExportedActors {
 public:
     void add(Address actor);
-    // Nobody if no reference to such an actor has left, or if it does not take all of `protocols`.
+    // Returns a null address if the actor was not exported or does not accept all of `protocols`.
     Address find(std::uint32_t number, std::uint32_t generation, Protocols const& protocols);
     std::size_t size();
 

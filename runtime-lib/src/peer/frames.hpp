@@ -1,7 +1,7 @@
 #pragma once
-// Frames: what nodes say to each other, as records with named fields, so that versions may differ.
-// On a stream a frame is its length (32 bits, little endian), its kind (8 bits) and its content.
-// Reading foreign bytes is safe. Any thread; one thread uses a reader.
+// The frames that nodes exchange. They are records with named fields, so that the nodes' versions
+// may differ. On a stream, a frame consists of its length (32 bits, little endian), its kind (8
+// bits) and its content. Decoding untrusted bytes is safe. A FrameReader is not thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -22,9 +22,9 @@
 namespace janus::detail {
 
 enum class FrameKind : std::uint8_t {
-    hello = 1, // the first one of either side
-    received,  // how many bytes of the kinds from `message` on have come
-    probe,     // on connections of their own
+    hello = 1, // the handshake, which each side sends first
+    received,  // acknowledges the bytes of `message` and all later kinds
+    probe,     // sent on dedicated connections
     message,
     reply,
     signal,
@@ -32,7 +32,7 @@ enum class FrameKind : std::uint8_t {
     mailbox,
     types,
     cancel,
-    piece // of the frames that are too large to be sent at once
+    piece // a part of a frame that is too large to send at once
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept
@@ -43,16 +43,17 @@ constexpr bool is_counted(FrameKind kind) noexcept
 struct Hello {
     static constexpr FrameKind kind = FrameKind::hello;
 
-    // The versions of the frames that the node speaks; a pair uses the newest that both do. So that
-    // nodes can be replaced one by one, whoever raises `version` keeps speaking the one before.
+    // The range of wire versions that the node supports. Two nodes use the newest version that they
+    // share. A release that raises `version` must keep supporting the previous version, so that
+    // nodes can be upgraded one by one.
     std::uint32_t version = 1;
     std::uint32_t oldest_version = 1;
     String cluster;
     std::uint64_t node = 0;
-    std::uint64_t to = 0;       // another node may have the address by now
-    std::uint64_t attempt = 0;  // rises; the hello of an earlier one may come later
-    bool probes = false;        // the connection is for those
-    std::uint64_t received = 0; // bytes of the other side, over all streams
+    std::uint64_t to = 0;       // the intended node, because addresses are reused
+    std::uint64_t attempt = 0;  // increases, so that a late handshake can be ignored
+    bool probes = false;        // whether this connection is for probes
+    std::uint64_t received = 0; // bytes received from the other node, over all streams
     std::uint64_t types = 0;    // a digest of the messages that this node knows
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -69,7 +70,7 @@ struct Hello {
     }
 };
 
-// Reason and remedy if this node has no version in common with the other; else empty.
+// Returns a reason and a hint if the nodes have no version in common, and else an empty string.
 std::string version_conflict(Hello const& other);
 
 struct Received {
@@ -83,7 +84,7 @@ struct Received {
     }
 };
 
-// Sent once by either side if their digests differ.
+// Each side sends this once if the digests in the handshakes differ.
 struct TypesFrame {
     static constexpr FrameKind kind = FrameKind::types;
 
@@ -97,13 +98,13 @@ struct TypesFrame {
 };
 
 struct MessageHead {
-    static constexpr std::int64_t overdue = -1; // the delay of what its grain had in the mailbox
+    static constexpr std::int64_t overdue = -1; // the `delay` of a transferred mailbox's messages
 
     ActorName to;
     String type;
     std::uint32_t revision = 0;
     List<ActorName> callers; // see remote_chain.hpp
-    std::int64_t delay = 0;  // of a timer that moves with its grain, in milliseconds
+    std::int64_t delay = 0;  // milliseconds left on a timer that migrates with its grain
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -128,7 +129,7 @@ struct ReplyFrame {
     }
 };
 
-// Nobody waits for the answer any more. It still comes.
+// Reports that the caller has stopped waiting. The reply is still sent.
 struct CancelFrame {
     static constexpr FrameKind kind = FrameKind::cancel;
 
@@ -148,7 +149,7 @@ struct SignalFrame {
     std::uint8_t what = 0;
     ActorName to;
     ActorName from;
-    std::uint64_t monitor = 0; // numbered by who watches
+    std::uint64_t monitor = 0; // the number that the watcher's node assigned
     ExitReason reason;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -189,12 +190,12 @@ struct MailboxFrame {
     }
 };
 
-// A question or its answer, see Probes.
+// A probe or its reply; see Probes.
 struct ProbeFrame {
     static constexpr FrameKind kind = FrameKind::probe;
     std::uint64_t view = 0;
-    Bytes membership;      // if the other side may be behind
-    std::int64_t sent = 0; // on the asker's clock
+    Bytes membership;      // included if the other node may have an older view
+    std::int64_t sent = 0; // nanoseconds on the prober's clock
     bool grants_lease = false;
     bool confirms = false;
 
@@ -208,7 +209,7 @@ struct ProbeFrame {
     }
 };
 
-// `head` is an encoded MessageHead; empty if it is that of the message before.
+// `head` is an encoded MessageHead, or is empty to repeat the head of the previous message.
 void append_message(std::string& frames, std::string_view head, std::string_view content);
 std::string framed(FrameKind kind, std::string_view content);
 
@@ -219,7 +220,7 @@ template <class F> std::string to_frame(F const& frame)
 
 struct Frame {
     FrameKind kind;
-    std::string_view content; // until the next call of the reader
+    std::string_view content; // valid until the next call to the reader
 
     std::size_t size() const noexcept { return 5 + content.size(); }
     template <class F> Option<F> as() const
@@ -228,10 +229,11 @@ struct Frame {
     }
 };
 
-// Finds the frames in a stream. It keeps no more than has come, whatever a length promises.
+// Splits a stream into frames. It allocates only for the bytes that have arrived, whatever length a
+// frame claims.
 class FrameReader {
 public:
-    // Of a whole frame. A stranger may send less than a member.
+    // Limits on the size of a frame. An unauthenticated peer may send much less than a member.
     static constexpr std::size_t max_handshake_frame = 4'096;
     static constexpr std::size_t max_probe_frame = std::size_t{4} << 20;
     static constexpr std::size_t max_member_frame = std::size_t{65} << 20;
@@ -239,9 +241,9 @@ public:
     void allow(std::size_t largest) noexcept { largest_ = largest; }
     void add(std::string_view piece);
     std::optional<Frame> next();
-    // What has come and is not read.
+    // Returns the bytes that have arrived but have not been read.
     std::string rest() const { return bytes_.substr(read_); }
-    // A frame was too long: nothing after it can be read.
+    // Returns whether a frame had an invalid length, which makes the rest of the stream unreadable.
     bool failed() const noexcept { return failed_; }
 
 private:

@@ -1,6 +1,6 @@
 #pragma once
-// Pacing: when a peer trades a few microseconds for fewer system calls and fewer sleeping threads.
-// Not in simulations, which have no workers. Only in the peer's turn.
+// Pacing decides when a peer trades a few microseconds of latency for fewer system calls and thread
+// wake-ups. It does nothing in simulations, which have no workers. Use it only in the peer's turn.
 
 #include "message/runtime.hpp"
 #include "peer/reliable_link.hpp"
@@ -10,15 +10,16 @@ namespace janus::detail {
 
 class Pacing {
 public:
-    // True: the cell is queued behind the others of its worker, and its turn is over.
+    // Queues the cell after the other work of its worker. If it returns true, the turn must end.
     static bool try_yield(Cell& cell);
-    // The same, if messages stream.
+    // Yields like `try_yield` while messages are streaming, so that more of them share one write.
     bool waits_for_more(Cell& cell, std::size_t unwritten);
-    // After a request or an answer has left: the next one often comes sooner than a thread wakes.
+    // Polls briefly after a request or a reply was sent, because the next frame often arrives
+    // sooner than a thread could wake up.
     void poll(Cell& cell, ReliableLink& link);
 
 private:
-    std::int64_t written_ = 0; // nanoseconds
+    std::int64_t written_ = 0; // time of the last write, in nanoseconds
     BusyPoll polling_;
 };
 

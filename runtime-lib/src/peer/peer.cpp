@@ -28,7 +28,7 @@ Peer::Peer(Cell& cell, Peers& peers, NodeId node, ReferenceTable& references)
       former_generation_(cell.generation.load(std::memory_order_relaxed))
 {
     cell.kind.store(&peer_kind, std::memory_order_relaxed);
-    cell.idleness.store(in_background, std::memory_order_relaxed); // also if it is lost at once
+    cell.idleness.store(in_background, std::memory_order_relaxed); // even if the node is lost
     cell.generation.store(own_generation, std::memory_order_release);
 }
 
@@ -82,7 +82,7 @@ Turn Peer::work()
     report_capacity();
     while (bulk_.can_feed(reliable_link_)) {
         bulk_.feed(reliable_link_);
-        sent_ = {}; // it may have ended a message
+        sent_ = {}; // a completed bulk message changes the receiver's cached head
     }
     if (reliable_link_.unwritten() != 0 && !is_awaited_ &&
         pacing_.waits_for_more(cell(), reliable_link_.unwritten())) {
@@ -105,7 +105,7 @@ Turn Peer::work()
         redial_.fired.store(false, std::memory_order_relaxed);
         dial();
     }
-    // Receivers handle a few messages while those are in the cache; others have their turn too.
+    // Yield between batches, so that receivers handle their messages while those are in the cache.
     if (has_unread_ && pacing_.try_yield(cell())) {
         return Turn::over;
     }
@@ -144,7 +144,7 @@ void Peer::joined(std::string address)
     }
 }
 
-// The smaller number dials, so that two never dial each other.
+// Only the node with the smaller id dials, so that two nodes never dial each other.
 void Peer::dial()
 {
     if (state_ != State::member || self_ > node_) {
@@ -202,7 +202,7 @@ bool Peer::resume_link(std::unique_ptr<Stream> stream, Hello const& hello)
     return true;
 }
 
-// Says before the first message fails what a deployment of two versions will not understand.
+// Logs the differences between the two programs' message types before the first message fails.
 void Peer::on_types(TypesFrame const& frame)
 {
     if (std::exchange(has_compared_types_, true)) {
@@ -255,7 +255,7 @@ void Peer::disconnect()
 void Peer::read(std::uint64_t stream, std::string_view piece)
 {
     if (stream != stream_) {
-        return; // there is a newer one
+        return; // the stream has been replaced
     }
     reader_.add(piece);
     has_unread_ = true;
@@ -277,7 +277,7 @@ void Peer::read_frames(std::size_t max_frames)
     }
 }
 
-// False: the rest of the stream is not to be read.
+// Returns false if the rest of the stream must not be read.
 bool Peer::on_frame(Frame const& frame)
 {
     if (!reliable_link_.is_connected()) {
@@ -307,7 +307,7 @@ void Peer::on_piece(std::string_view piece)
         reject(Rejected::frame, "a damaged frame");
     }
     if (whole || pieces_.failed()) {
-        std::exchange(pieces_, {}); // with its memory
+        std::exchange(pieces_, {}); // also frees the buffer
     }
 }
 

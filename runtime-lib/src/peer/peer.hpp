@@ -1,8 +1,8 @@
 #pragma once
-// Peer: another node, as an actor of this one. Its cell stands for all actors over there: a message
-// or a signal to one of them is a signal to it, which it encodes and sends. What comes back it
-// hands out here. It never runs at the same time as itself, so only what senders look at has a
-// lock.
+// Peer represents another node as a local actor, whose cell is a proxy for all actors on that node.
+// A message or signal for one of those actors reaches the peer as a signal, which the peer encodes
+// and sends. The peer also delivers what the other node sends. Its turns never overlap, so only the
+// state that senders read needs a lock.
 
 #include <cstdint>
 #include <map>
@@ -26,7 +26,7 @@ namespace janus::detail {
 
 class Peer final : public SignalBody {
 public:
-    // No actor has it, so a reference to one over there never matches the cell.
+    // No actor has this generation, so a reference to a remote actor never matches the peer itself.
     static constexpr std::uint32_t own_generation = 0;
 
     Peer(Cell& cell, Peers& peers, NodeId node, ReferenceTable& references);
@@ -37,27 +37,27 @@ public:
     // See NodeDirectory.
     bool has_room(Address to, bool is_strict) noexcept;
 
-    // -- in its own turn
+    // -- only in the peer's turn
     void send_message(Address to, Envelope* envelope, std::int64_t delay = 0);
     void tell(Address grain, GrainControl control);
     void keep_until_acked(std::shared_ptr<void const> token);
     void joined(std::string address);
     void lost();
-    // The other node has dialled and said hello.
+    // Called when the other node has connected and sent its handshake.
     void accepted(std::unique_ptr<Stream> stream, std::uint64_t number, Hello const& hello);
-    // Null: nobody listens there.
+    // `stream` is null if the connection failed.
     void dialled(std::unique_ptr<Stream> stream);
     void read(std::uint64_t stream, std::string_view piece);
     void reply(std::uint64_t call, EncodedReply reply);
     void mark_abandoned_calls() { has_abandoned_ = true; }
 
-    // What is under way between the two nodes. For simulations, between turns.
+    // Counts what is in progress between the two nodes. Simulations read it between turns.
     struct Open {
-        std::size_t bytes;    // not yet confirmed
-        std::size_t calls;    // made here
-        std::size_t callers;  // of calls made there
-        std::size_t watching; // monitors made here
-        std::size_t watched;  // monitors made there
+        std::size_t bytes;    // sent but not yet acknowledged
+        std::size_t calls;    // calls from this node
+        std::size_t callers;  // calls from the other node
+        std::size_t watching; // monitors of remote actors
+        std::size_t watched;  // monitors that the other node holds
         std::size_t links;
     };
     Open open() const noexcept;
@@ -72,7 +72,7 @@ public:
     Turn work() override;
 
 private:
-    // A monitor over the border. `number` is the other side's, or ours, as the map says.
+    // A monitor between the two nodes. In `watched_`, `number` is the other node's number for it.
     struct Watch {
         Address watcher;
         Address target;
@@ -107,7 +107,7 @@ private:
     void on_message(std::string_view frame);
     void deliver(Envelope* envelope);
     void on_control_message(ControlFrame frame);
-    // A grain as its cell on the other node.
+    // Resolves a name. A grain resolves to its address on the other node instead of its local cell.
     Address import_there(ActorName const& name);
     void on_signal(SignalFrame const& frame);
     void on_monitor(SignalFrame const& frame, Address target, Address watcher);
@@ -129,7 +129,7 @@ private:
     NodeId const self_;
     NodeId const node_;
     ReferenceTable& references_;
-    std::uint32_t const former_generation_; // of the cell
+    std::uint32_t const former_generation_; // restored when the peer is destroyed
     std::string address_;
     enum class State : std::uint8_t { unknown, member, lost } state_ = State::unknown;
 
@@ -137,24 +137,26 @@ private:
     bool has_compared_types_ = false;
     ReliableLink reliable_link_;
     BulkLane bulk_;
-    // With the end of the session that they wait for; none while large frames are still to go.
+    // Each token is kept until the link is acknowledged up to the given offset. The offset is
+    // unknown while the bulk lane still has frames.
     std::vector<std::pair<std::optional<std::uint64_t>, std::shared_ptr<void const>>> tokens_;
-    FrameReader pieces_; // the other side's
+    FrameReader pieces_; // reassembles the other node's large frames
     Pacing pacing_;
-    bool is_awaited_ = false;           // something that is not written yet
-    std::uint64_t stream_ = 0;          // whose bytes count
-    std::uint64_t attempt_ = 0;         // the other side's last
-    std::unique_ptr<Stream> handshake_; // dialled, and without an answer yet
+    bool is_awaited_ = false;           // a request or a reply is waiting to be written
+    std::uint64_t stream_ = 0;          // the number of the current stream
+    std::uint64_t attempt_ = 0;         // the other node's latest connection attempt
+    std::unique_ptr<Stream> handshake_; // dialled, and waiting for the other handshake
     FrameReader reader_;
     bool has_unread_ = false;
     Timer redial_;
-    std::int64_t redial_after_ = 0; // milliseconds; 0: it is not waited for
+    std::int64_t redial_after_ = 0; // milliseconds; 0 if no redial is pending
 
-    Timer soon_; // to confirm what no answer has, to look at full mailboxes and abandoned calls
+    Timer soon_; // for delayed acknowledgements, full mailboxes and abandoned calls
     bool has_abandoned_ = false;
     bool waits_for_soon_ = false;
 
-    // The last message in each direction: most are like the one before.
+    // The head of the last message in each direction, because most messages repeat the previous
+    // head.
     struct CachedHead {
         Address to;
         WireMessage const* type = nullptr;
@@ -171,14 +173,14 @@ private:
     Lock full_lock_;
     std::vector<Address> full_there_;
 
-    std::map<std::uint64_t, RemoteCall> calls_;       // that wait for an answer from there
-    std::map<std::uint64_t, SharedRequest> requests_; // from there, until they are answered
-    std::map<std::uint64_t, Watch> watching_;         // of actors there, by our number
-    std::map<std::uint64_t, Watch> watched_;          // of actors here, by our number
+    std::map<std::uint64_t, RemoteCall> calls_;       // outgoing calls without a reply
+    std::map<std::uint64_t, SharedRequest> requests_; // incoming requests without a reply
+    std::map<std::uint64_t, Watch> watching_;         // remote targets, by local monitor number
+    std::map<std::uint64_t, Watch> watched_;          // local targets, by local monitor number
     std::vector<Link> links_;
 };
 
-// Runs `work(peer)` in its turn. Any thread.
+// Runs `work(peer)` in the peer's turn. It may be called on any thread.
 template <class F> void post_to_peer(Cell& cell, F work)
 {
     auto call = make_call(

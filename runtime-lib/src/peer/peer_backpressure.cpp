@@ -1,5 +1,6 @@
-// A full mailbox on another node makes its senders wait as one on this node does, and so does a
-// connection that is behind. What is on its way meanwhile still goes in.
+// Backpressure between nodes. Senders wait when a remote mailbox is full, as they do for a local
+// one, and also when too many bytes are unacknowledged. Messages already in transit are still
+// delivered.
 
 #include <janus/detail/message/actor_kind.hpp>
 
@@ -51,7 +52,7 @@ void Peer::drop_acked_tokens()
     });
 }
 
-// Until the other node has all, this one is not idle.
+// This node does not count as idle until the other node has acknowledged everything.
 void Peer::publish_unacked_bytes()
 {
     drop_acked_tokens();

@@ -15,7 +15,7 @@ std::uint64_t PeerReferences::this_node() const noexcept
 ActorName PeerReferences::export_actor(Address actor)
 {
     ActorName name;
-    GrainDirectory* const grains = peers_.runtime().grains; // null at the very end
+    GrainDirectory* const grains = peers_.runtime().grains; // null late in the shutdown
     if (actor.is_grain() && grains != nullptr) {
         GrainName const grain = grains->name_of(actor.generation);
         name.type = String(grain.type);
@@ -37,7 +37,7 @@ Address PeerReferences::import_actor(ActorName const& name, Protocols const& pro
         return peers_.runtime().grains->find(name.type.view(), std::string(name.key.view()),
                                              protocols);
     }
-    // No actor has such a generation; it would pass for a grain of this node, or for a peer.
+    // No actor has such a generation, and it would be mistaken for a local grain or a peer.
     if (name.number == 0 || name.generation == Peer::own_generation ||
         (name.generation & grain_generation) != 0) {
         return {};

@@ -1,6 +1,6 @@
 #pragma once
-// PeerReferences: how actors and callers are named on the way to one other node. It outlives the
-// actors of this node, since each may hold a reply to a caller over there until it ends.
+// PeerReferences names actors and calls in the messages to and from one other node. It outlives the
+// local actors, because any of them may hold a `Reply` to a remote caller until it ends.
 
 #include <atomic>
 #include <cstdint>
@@ -13,7 +13,7 @@ class Peers;
 
 class PeerReferences final : public ReferenceTable {
 public:
-    // `target`: the peer's cell.
+    // `target` is the peer's cell.
     PeerReferences(Peers& peers, Cell& target) : peers_(peers), peer_cell_(target) {}
 
     std::uint64_t this_node() const noexcept override;

@@ -1,4 +1,4 @@
-// What passes between the actors of this node and those of another one.
+// Sends and receives the messages, replies and signals between local and remote actors.
 
 #include <algorithm>
 #include <utility>
@@ -45,7 +45,7 @@ void Peer::keep_calls(std::vector<RemoteCall> calls)
 void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
 {
     if (envelope->operations == &stop_marker) {
-        return free_envelope(envelope); // the signal behind it says so too
+        return free_envelope(envelope); // the stop signal that follows has the same effect
     }
     if (state_ != State::member) {
         return drop_silently(envelope, AskError{AskError::NodeLost{}});
@@ -66,7 +66,8 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
     keep_calls(std::move(message.calls));
     ReplySlot* const request = request_slot(envelope->slot);
     if (request != nullptr && request->operations->is_request) {
-        // The asker gives up, then looks whom to tell; we do it in the other order.
+        // The caller abandons the request and then reads `handler`. The opposite order here ensures
+        // that at least one side notices.
         request->handler.store(&cell());
         has_abandoned_ = has_abandoned_ || request->is_abandoned();
     }
@@ -127,7 +128,7 @@ void Peer::send_signal(Signal& signal)
             signal.from.cell != nullptr ? references_.export_actor(signal.from) : ActorName();
         frame.monitor = monitor;
         frame.reason = signal.reason;
-        // The end of an actor comes behind its last answer.
+        // The notification of an actor's end must not overtake its last reply.
         bulk_.holds(BulkLane::caller) ? bulk_.add(signal.to, to_frame(frame))
                                       : send_frame(signal.to, to_frame(frame));
     };
@@ -158,14 +159,14 @@ void Peer::send_signal(Signal& signal)
     case Kind::call:
         return signal.work->refuse();
     default:
-        return; // between a supervisor and its children, which live on one node
+        return; // only for supervisors and their children, which share a node
     }
 }
 
 void Peer::reply_for_lost_node(Signal& signal)
 {
     if (signal.to.is_grain()) {
-        return; // for an incarnation that has ended with its node
+        return; // the activation has ended together with its node
     }
     if (signal.kind == Signal::Kind::monitor) {
         post_signal_about(signal.from, Signal::Kind::down, signal.to, signal.monitor, node_lost());
@@ -356,7 +357,7 @@ void Peer::on_monitor(SignalFrame const& frame, Address target, Address watcher)
     post_signal_about(target, Signal::Kind::monitor, watcher, number, {});
 }
 
-// Who watches or is linked with an actor that has gone learns so.
+// Notifies a remote watcher or linked actor that the local actor no longer exists.
 void Peer::refuse_signal_there(SignalFrame::What reply, SignalFrame const& frame)
 {
     SignalFrame back;

@@ -9,13 +9,13 @@
 
 namespace janus::detail {
 
-// A stream that somebody has opened. It belongs to no peer until its hello has come.
+// The state of an incoming stream, which belongs to no peer until its handshake has arrived.
 struct Peers::Handshake {
     std::uint64_t const number;
     FrameReader reader{};
-    Cell* peer = nullptr;           // once it is known
-    std::optional<NodeId> prober{}; // instead
-    bool has_probed = false;        // since it was last looked at
+    Cell* peer = nullptr;           // set after the handshake of a message connection
+    std::optional<NodeId> prober{}; // set instead for a probe connection
+    bool has_probed = false;        // since the last idle check
 };
 
 Peers::Peers(Runtime& runtime, Net& net, std::string cluster)
@@ -139,7 +139,7 @@ void Peers::accept(std::unique_ptr<Stream> stream)
     accepted.read([this, handshake](std::string_view piece) { read_handshake(*handshake, piece); });
 }
 
-// Nothing else would tell that the machine at its other end has gone.
+// Closes an idle connection, because nothing else would detect that the other machine is gone.
 void Peers::close_when_silent(std::weak_ptr<Handshake> open)
 {
     net_.after(10'000, [this, open] {
@@ -176,9 +176,9 @@ bool Peers::validate_hello(Option<Hello> const& hello)
                                         "with its address");
     }
     if (hello->to != self() || self() == 0) {
-        return false; // for who had the address before
+        return false; // meant for an earlier member with this address
     }
-    // It is by its probes that a newcomer becomes known.
+    // Probes are accepted from unknown nodes, because that is how a joining node becomes known.
     return hello->probes || known(hello->node) != nullptr ||
            refuse(Rejected::unauthenticated, "it does not come from a member");
 }
@@ -218,7 +218,7 @@ void Peers::read_handshake(Handshake& handshake, std::string_view piece)
     auto const accepted = std::make_shared<std::unique_ptr<Stream>>(
         std::move(unauthenticated_.extract(handshake.number).mapped()));
     Option<Hello> const hello = first ? first->as<Hello>() : Option<Hello>();
-    // A connection may end at any time, which is nobody's fault.
+    // A connection may close at any time, so that is not logged as a rejection.
     if (piece.empty() || !validate_hello(hello)) {
         return;
     }
@@ -231,7 +231,7 @@ void Peers::read_handshake(Handshake& handshake, std::string_view piece)
     post_to_peer(*handshake.peer, [accepted, number = handshake.number, hello = *hello,
                                    rest = handshake.reader.rest()](Peer& peer) {
         peer.accepted(std::move(*accepted), number, hello);
-        if (!rest.empty()) { // which would be the end of the stream
+        if (!rest.empty()) { // an empty piece would mean the end of the stream
             peer.read(number, rest);
         }
     });

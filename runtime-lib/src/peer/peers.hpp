@@ -1,6 +1,6 @@
 #pragma once
-// Peers: the other nodes, as this one knows them. Each is an actor here, see Peer: what is sent to
-// an actor of that node passes through it. Who is a member is told from outside. Any thread.
+// Peers holds a Peer actor for each other node, and accepts incoming connections. Its owner reports
+// which nodes are members. It is thread-safe, except where noted.
 
 #include <atomic>
 #include <cstdint>
@@ -26,7 +26,7 @@ class Peer;
 
 class Peers {
 public:
-    // The net outlives it, and it outlives the runtime's actors.
+    // `net` must outlive this object, which must outlive the runtime's actors.
     Peers(Runtime& runtime, Net& net, std::string cluster);
     Peers(Peers const&) = delete;
     Peers& operator=(Peers const&) = delete;
@@ -35,20 +35,22 @@ public:
     std::string listen(std::string const& address);
 
     // -- on the network's thread
-    // This node is that member from now on. To the one it was, all others are lost.
+    // Gives this node a new member id. All peers of the former id are treated as lost.
     void begin_as(NodeId self);
-    // It is a member; with an address it knows that of this node too, and can be dialled.
+    // Reports a member. A non-empty address means that the member knows this node and can be
+    // dialled.
     void joined(NodeId node, std::string const& address);
-    // It will never come back: who waits for it is told.
+    // Reports that a node is gone for good, which fails the calls and fires the monitors that wait
+    // for it.
     void lost(NodeId node);
     std::function<ProbeFrame(NodeId asker, ProbeFrame const&)> reply_to_probe;
 
-    // Behind the messages to that cell of a grain on another node.
+    // Sends a control message to a grain on another node, after all earlier messages to that grain.
     void tell(Address grain, GrainControl control);
     void send_timer(Address grain, SuspendedTimer timer);
     // See GrainDirectory::inherit.
     void transfer_message(Address grain, OwnedEnvelope message);
-    // Until the node that this cell leads to has all that was sent to it so far, or is lost.
+    // Keeps `token` until the peer's node has acknowledged everything sent so far, or is lost.
     void keep_until_acked(Cell& target, std::shared_ptr<void const> token);
 
     NodeId self() const noexcept { return self_.load(); }
@@ -56,15 +58,16 @@ public:
     Runtime& runtime() const noexcept { return runtime_; }
     Net& net() const noexcept { return net_; }
     ExportedActors& exported() noexcept { return exported_; }
-    // The way to its actors; one that was never a member counts as lost.
+    // Returns the cell of the node's peer. A node that was never a member counts as lost.
     Cell& cell_for(NodeId node);
-    // The same for a node that a message names; null once too many were named that never joined.
+    // Works like `cell_for` for a node that a message names. Returns null once messages have named
+    // too many unknown nodes.
     Cell* cell_for_named(NodeId node);
     NodeId home_of(Address actor) noexcept;
     Rejections& rejections() noexcept { return rejections_; }
-    // For simulations, between turns.
+    // Returns all peers. Simulations call it between turns.
     std::map<NodeId, Peer const*> all();
-    // Each is given once.
+    // Returns a number that this node has not used before.
     std::uint64_t new_number() noexcept
     {
         return next_number_.fetch_add(1, std::memory_order_relaxed);
@@ -76,10 +79,10 @@ private:
     void accept(std::unique_ptr<Stream> stream);
     void close_when_silent(std::weak_ptr<Handshake> open);
     void read_handshake(Handshake& handshake, std::string_view piece);
-    // False, with the reason in the log, if it is not.
+    // Returns whether to accept the connection, and logs the reason for a refusal.
     bool validate_hello(Option<Hello> const& hello);
     void reply_to_probes(Handshake& handshake, bool has_ended);
-    // Null if it was never heard of.
+    // Returns the cell of the node's peer, or null if there is none yet.
     Cell* known(NodeId node);
 
     Runtime& runtime_;
@@ -88,9 +91,9 @@ private:
     std::atomic<NodeId> self_{0};
     ExportedActors exported_;
     Rejections rejections_;
-    // Accepted, without a hello yet; on the network's thread only.
+    // Accepted streams without a handshake yet. Only the network thread uses them.
     std::map<std::uint64_t, std::unique_ptr<Stream>> unauthenticated_;
-    std::map<std::uint64_t, std::unique_ptr<Stream>> probers_; // of those, the ones for probes
+    std::map<std::uint64_t, std::unique_ptr<Stream>> probers_; // accepted probe connections
     std::atomic<std::uint64_t> next_number_{1};
     Lock lock_;
     struct PeerEntry {
@@ -98,8 +101,8 @@ private:
         std::unique_ptr<PeerReferences> references{};
     };
     std::map<NodeId, PeerEntry> peers_by_node_;
-    std::vector<std::map<NodeId, PeerEntry>> former_peers_; // references still lead there
-    std::size_t named_ = 0;                                 // ways that only a message has made
+    std::vector<std::map<NodeId, PeerEntry>> former_peers_; // references may still use them
+    std::size_t named_ = 0; // peers created only because a message named them
 };
 
 } // namespace janus::detail

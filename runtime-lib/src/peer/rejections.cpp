@@ -7,7 +7,7 @@ namespace janus::detail {
 void Rejections::add(Rejected what, std::string line)
 {
     constexpr std::size_t max_line_length = 300;
-    constexpr std::size_t max_lines = 64; // of one kind
+    constexpr std::size_t max_lines = 64; // for each kind
     line.resize(std::min(line.size(), max_line_length));
     std::replace_if(
         line.begin(), line.end(), [](unsigned char letter) { return letter < ' '; }, '?');

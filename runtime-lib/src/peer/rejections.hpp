@@ -1,6 +1,7 @@
 #pragma once
-// Rejections: what other nodes and strangers have sent that this node would not take. Each is
-// counted; the log says each thing once, so that nobody can fill it from outside. Any thread.
+// Rejections counts the input from other nodes and unauthenticated peers that this node has
+// refused. Each distinct line is logged only once, so that an attacker cannot flood the log. It is
+// thread-safe.
 
 #include <array>
 #include <cstdint>
@@ -14,20 +15,20 @@
 namespace janus::detail {
 
 enum class Rejected : std::uint8_t {
-    unauthenticated, // a connection of no member
-    itself,          // a connection of this very node
-    frame,           // bytes that are none, or lie about their length
-    reply,           // to a call that is not open
-    message_type,    // or revision, which this program does not know
-    message,         // of a known type, but unreadable
-    receiver         // it has ended, or never was
+    unauthenticated, // a connection that does not come from a member
+    itself,          // a connection from this node itself
+    frame,           // a damaged frame or an invalid length
+    reply,           // a reply to a call that is not pending
+    message_type,    // an unknown message type or revision
+    message,         // a message of a known type that cannot be decoded
+    receiver         // a receiver that has ended or never existed
 };
 
 class Rejections {
 public:
     explicit Rejections(Log& log) : log_(log) {}
 
-    // `line` may hold foreign text.
+    // Counts a rejection and logs `line`, which may contain untrusted text.
     void add(Rejected what, std::string line);
     std::uint64_t count(Rejected what);
 

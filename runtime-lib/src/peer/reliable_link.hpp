@@ -1,7 +1,7 @@
 #pragma once
-// Session: the frames between this node and another one, in order and each once, over any number of
-// streams that come and go. What the other side has not confirmed is kept and sent anew; both count
-// in bytes. One thread at a time uses it.
+// ReliableLink delivers frames to another node in order and exactly once, over any number of
+// successive streams. Unacknowledged bytes are kept and sent again after a reconnect. Both sides
+// count in bytes. It is not thread-safe.
 
 #include <memory>
 #include <string>
@@ -14,7 +14,7 @@ namespace janus::detail {
 
 class ReliableLink {
 public:
-    // Frames gather until `flush`: one write for many is what makes messages cheap.
+    // Frames are buffered until `flush`, because sharing one write is what makes messages cheap.
     template <class F> void send(F const& frame) { bytes_ += to_frame(frame); }
     void send_framed(std::string_view frame) { bytes_ += frame; }
     void send_message(std::string_view head, std::string_view content)
@@ -22,32 +22,32 @@ public:
         append_message(bytes_, head, content);
     }
     std::size_t unwritten() const noexcept { return stream_ ? bytes_.size() - written_ : 0; }
-    // Also confirms what has come.
+    // Writes the buffered frames, and acknowledges the bytes that have been received.
     void flush();
     // See Stream.
     bool poll(std::function<bool()> const& goes_on) { return stream_ && stream_->poll(goes_on); }
 
-    // Both sides have said hello; this is how much of ours has come. False if it can never have
-    // been so much.
+    // Resumes on a new stream after the handshake, in which the other node reported that it has
+    // received `count` bytes. Returns false if that count is impossible.
     bool connect(std::unique_ptr<Stream> stream, std::uint64_t count);
     void disconnect() noexcept { stream_ = nullptr; }
     bool is_connected() const noexcept { return stream_ != nullptr; }
 
-    // One of the other side's, which counts.
+    // Counts a received frame towards the next acknowledgement.
     void count_received(Frame const& frame) noexcept { received_ += frame.size(); }
     std::uint64_t received() const noexcept { return received_; }
     std::uint64_t bytes_to_ack() const noexcept { return stream_ ? received_ - ack_sent_ : 0; }
-    // False if there can never have been so much.
+    // Handles an acknowledgement of `count` bytes in total. Returns false if that is impossible.
     bool on_ack(std::uint64_t count);
     std::size_t unacked_bytes() const noexcept { return bytes_.size() - acked_bytes_; }
-    // Bytes since its beginning.
+    // Returns the total number of bytes that have been queued on this link.
     std::uint64_t end() const noexcept { return dropped_ + bytes_.size(); }
 
 private:
     std::unique_ptr<Stream> stream_;
     std::string bytes_;
-    std::uint64_t dropped_ = 0;   // before those
-    std::size_t acked_bytes_ = 0; // of those
+    std::uint64_t dropped_ = 0;   // acknowledged bytes already removed from `bytes_`
+    std::size_t acked_bytes_ = 0; // length of the acknowledged prefix of `bytes_`
     std::size_t written_ = 0;
     std::uint64_t received_ = 0;
     std::uint64_t ack_sent_ = 0;

@@ -6,9 +6,10 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::int64_t max_chain_length = 64; // a longer cycle ends by its time-out
+constexpr std::int64_t max_chain_length = 64; // a longer cycle ends by a timeout
 
-// It has a waiter only on that one's own node, where a request to it will end up.
+// A caller in a received chain. `waiter` is set only on the caller's own node, because a request to
+// that caller ends up there.
 struct RemoteLink final : ReplySlot {
     static void destroy(ReplySlot* slot) noexcept { delete static_cast<RemoteLink*>(slot); }
     static constexpr ReplyOperations own_operations{nullptr, &destroy, false};

@@ -1,6 +1,6 @@
 #pragma once
-// Who waits for the outcome of a request, as it crosses to another node: so a request that comes
-// back to one of them is a deadlock there too, see call_chain.hpp. In a peer's turn.
+// Sends the chain of waiting callers along with a request, so that deadlocks are detected across
+// nodes too; see call_chain.hpp. Call these functions in a peer's turn.
 
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/list.hpp>
@@ -9,9 +9,9 @@
 
 namespace janus::detail {
 
-// Those that can be asked, each with its node; the last to ask first.
+// Returns the waiting callers that can receive requests, each with its node, most recent first.
 List<ActorName> export_callers(ReplySlot const& request, ReferenceTable& table);
-// For a request that was just decoded.
+// Attaches the chain to a request that has just been decoded.
 void import_callers(ReplySlot& request, List<ActorName> const& callers, ReferenceTable& table);
 
 } // namespace janus::detail

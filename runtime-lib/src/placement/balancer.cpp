@@ -7,7 +7,7 @@ namespace janus::detail {
 
 namespace {
 
-// For a move that nobody has asked for.
+// Returns whether the program would not notice a migration, which rebalancing requires.
 bool can_migrate_transparently(GrainActivation const& grain)
 {
     ColdState const& cold_state = *grain.cell().cold_state;
@@ -20,7 +20,7 @@ bool can_migrate_transparently(GrainActivation const& grain)
 void Balancer::each_second()
 {
     placement_.peers.net().after(1'000, [this] { each_second(); });
-    placement_.is_relaying(); // which forgets what is answered
+    placement_.is_relaying(); // called to prune the completed requests
     if (!placement_.lease.is_held() || placement_.is_draining || placement_.host.is_stopping()) {
         return;
     }
@@ -32,9 +32,9 @@ void Balancer::each_second()
 
 void Balancer::drain(std::function<void(bool is_empty)> report)
 {
-    constexpr long max_migrations = 256; // as many as share a transaction
+    constexpr long max_migrations = 256; // as many as share one transaction
     bool const has_migrations =
-        placement_.migrations.use_count() > 1; // first: one may end as a host
+        placement_.migrations.use_count() > 1; // read first: a migration may add a grain
     auto counts = placement_.counts();
     bool const has_more = std::ranges::any_of(program_grain_types(), [&](GrainType const* type) {
         return counts[type->name] != 0 && placement_.has_another(*type);
@@ -52,7 +52,7 @@ void Balancer::drain(std::function<void(bool is_empty)> report)
     placement_.peers.net().after(5, [this, report] { drain(report); });
 }
 
-// By 2 % of this node's grains, until the other has 80 % of the mean.
+// Migrates about 2 % of this node's grains to each node with less than 80 % of the mean load.
 void Balancer::rebalance(MembershipView const& membership)
 {
     auto loads = placement_.loads();

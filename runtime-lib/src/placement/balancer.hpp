@@ -1,6 +1,6 @@
 #pragma once
-// Balancer: what a node does for grains that nobody has sent anything: it moves them away when it
-// drains, and gives some to a node that has few. On the network's thread.
+// Balancer starts the migrations that no message triggers: it migrates grains away when the node
+// drains, and rebalances them to nodes that have few. It runs on the network thread.
 
 #include "placement/placement.hpp"
 
@@ -11,10 +11,11 @@ public:
     explicit Balancer(Placement& placement) : placement_(placement) {}
 
     void start() { each_second(); }
-    // Says again and again whether a grain is left here that another node could take: who does not
-    // know of the drain yet may still give one to this node.
+    // Migrates grains away, and repeatedly reports whether none is left that another node could
+    // host. The result can change back, because a node that has not yet seen the drain may still
+    // place a grain here.
     void drain(std::function<void(bool is_empty)> report);
-    // The move that an operator has asked for, once.
+    // Starts the migration that an operator has requested, unless it has already been handled.
     void handle_command(ClusterSettings const& settings);
 
 private:

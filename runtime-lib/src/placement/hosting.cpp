@@ -9,8 +9,9 @@ namespace janus::detail {
 
 namespace {
 
-// The host of a renamed grain owns its older rows too, so that no node with the former program
-// wakes it a second time. It takes them from a former host, but not from such a node.
+// The host of a renamed grain also owns the rows under its former names, so that a node with the
+// old program cannot activate it a second time. Such a row is taken over from a previous host, but
+// not from a live node with the old program.
 void claim_former_name(Store& store, std::shared_ptr<MembershipView const> membership,
                        StoreKey const& key, Store::Loaded done)
 {
@@ -67,7 +68,7 @@ void Hosting::load(StoreKey key, Store::Loaded done)
 
 void Hosting::grant(SubscriptionId subscription)
 {
-    forget_lost_subscribers(); // they would pile up
+    forget_lost_subscribers(); // they would accumulate otherwise
     has_granted_ = true;
     subscribers_.push_back({subscription});
     context_.tell(subscription, {GrainControl::granted});
@@ -163,7 +164,8 @@ void Hosting::abort_migration(std::string_view outcome)
     stage_ = Stage::revoking;
 }
 
-// Passed on like this node's own, the messages of other nodes could be overtaken.
+// The migration is aborted because messages from other nodes could be overtaken if they were
+// forwarded like local messages.
 bool Hosting::stays_for_lost_target()
 {
     if (transfer_state_ != TransferState::accepted ||
@@ -183,7 +185,7 @@ bool Hosting::must_leave()
         if (has_subscribers() && !context_.runtime.should_inject(Faults::Site::bug_leaves_early)) {
             return false;
         }
-        // What comes after this is from this node, and can follow the grain.
+        // Any later message comes from this node, and can be forwarded after the migration.
         absorb(context_.cell);
         stage_ = Stage::processing_backlog;
     }

@@ -1,8 +1,9 @@
 #pragma once
-// Hosting: a grain whose row names this node, and the nodes that may send to it. To move it, their
-// tickets are recalled; each comes back behind its node's last message, and the grain leaves when
-// it has handled those. If that takes long, they go to the next host before the row does. So none
-// overtakes another. Only in the grain's turns.
+// Hosting is the state of a grain whose row this node owns, including the nodes that are subscribed
+// to send to it. A migration first revokes the subscriptions. Each node releases its subscription
+// after its last message, and the grain leaves once it has handled those messages. If that takes
+// too long, the mailbox is transferred to the next host before the row. Either way, no message
+// overtakes another. Use it only in the grain's turns.
 
 #include <optional>
 
@@ -13,16 +14,16 @@ namespace janus::detail {
 struct Migration {
     NodeId target = 0;
     std::string_view reason;             // for metrics
-    std::shared_ptr<void const> token{}; // its holders are the moves under way
-    std::int64_t begun = 0;              // nanoseconds
-    std::uint64_t epoch = 0;             // of the row
+    std::shared_ptr<void const> token{}; // its use count is the migrations in progress
+    std::int64_t begun = 0;              // start time in nanoseconds
+    std::uint64_t epoch = 0;             // the row's epoch at the start
     bool was_awake = false;
-    bool has_transferred_mailbox = false; // its mailbox
+    bool has_transferred_mailbox = false;
 };
 
 class Hosting {
 public:
-    // `has_transferred_messages`: the mailbox has messages of other nodes already.
+    // `has_transferred_messages` means that the mailbox already holds messages from other nodes.
     Hosting(RouteContext& context, LoadResult found, bool has_transferred_messages);
     ~Hosting();
     Hosting(Hosting const&) = delete;
@@ -33,7 +34,7 @@ public:
     bool must_leave();
     void ended(ExitReason const& reason);
 
-    // The row has turned out to name another node.
+    // Returns whether the row has turned out to belong to another node.
     bool is_lost() const { return is_lost_->load(std::memory_order_acquire); }
 
     void grant(SubscriptionId subscription);
@@ -42,24 +43,28 @@ public:
     void revoke();
     void revoke_once();
     bool has_subscribers();
-    // What is in the mailbox now is handled or shipped before any move, as that of other nodes is.
+    // Ensures that the messages now in the mailbox are handled or transferred before any migration,
+    // like messages from other nodes.
     void keep_mailbox_ahead();
 
-    // Unless another is under way.
+    // Starts a migration, unless another is in progress.
     void begin(Migration move);
-    // Gives it up if it has not got on for a second: the grain may wait for who waits for it.
+    // Aborts the migration after one second without progress, because the grain may be waiting for
+    // an actor that the migration blocks.
     void check_migration_timeout();
-    // Once the grain sleeps. True: the move is given up, for nobody can take the mailbox over.
+    // Aborts the migration and returns true if the node that accepted the mailbox is lost. Call it
+    // after the grain has been deactivated.
     bool stays_for_lost_target();
     std::optional<Migration> const& move() const { return migration_; }
     bool is_leaving() const { return stage_ == Stage::leaving; }
 
-    // Once it has left: false until the target has what is left in the mailbox.
+    // Transfers the remaining mailbox of a leaving grain. Returns false until the target has it.
     bool transfer_mailbox();
-    // The target's `accept` or `arrived`.
+    // Handles `accept` or `arrived` from the target.
     void on_reply(GrainControl const& control);
 
-    // The messages of the timers that on_activate has set, and will set on the next node too.
+    // The messages of the timers that on_activate has set. They do not migrate, because on_activate
+    // sets them again on the next host.
     std::vector<std::string_view> renewed_timers;
 
 private:
@@ -71,13 +76,13 @@ private:
     };
 
     void forget_lost_subscribers();
-    void abort_migration(std::string_view outcome); // the move
+    void abort_migration(std::string_view outcome);
 
     RouteContext& context_;
     Address const address_;
     GrainType const& type_;
     std::uint64_t const epoch_;
-    std::unique_ptr<LoadResult> row_; // until the grain first wakes
+    std::unique_ptr<LoadResult> row_; // kept until the first activation
     std::shared_ptr<std::atomic<bool>> const is_lost_ = std::make_shared<std::atomic<bool>>(false);
     std::vector<Subscriber> subscribers_;
     bool has_granted_;
@@ -86,7 +91,7 @@ private:
     Stage stage_ = Stage::revoking;
     TransferState transfer_state_ = TransferState::none;
     SubscriptionId offer_;
-    std::int64_t progress_ = 0; // when it last made some
+    std::int64_t progress_ = 0; // when the migration last made progress
 };
 
 } // namespace janus::detail

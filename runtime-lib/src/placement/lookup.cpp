@@ -38,13 +38,13 @@ Lookup::Outcome Lookup::advance()
     if (result().status != StoreStatus::done) {
         return Outcome::store_failed;
     }
-    // Nobody becomes a member whom a node with a lease has not confirmed: so it knows them all.
+    // A node with a lease knows all members, because no node can join without its confirmation.
     bool const knows_all = context_.has_lease();
     auto const membership = placement.membership();
     StoreRow const& row = result().row;
     if (membership->is_live(row.owner) && membership->is_active(context_.self) &&
         !context_.runtime.should_inject(Faults::Site::bug_takes_from_living)) {
-        // It has the row as that of an older name.
+        // The owner holds this row as the former name of a renamed grain.
         if (row.owner != context_.self &&
             membership->find(row.owner)->revision_of(context_.grain.type().name) == 0) {
             result() = {StoreStatus::elsewhere, {}};
@@ -56,7 +56,7 @@ Lookup::Outcome Lookup::advance()
         context_.wake_within(RouteContext::soon);
         return Outcome::pending;
     }
-    // An owner that never was a member is a tool, or a program without --cluster.
+    // An owner that was never a member is a tool, or a program without --cluster.
     StoreClaim claim{context_.key(), row.owner, row.epoch,
                      placement.choose(context_.grain.type(), row.revision),
                      membership->find(row.owner) == nullptr};

@@ -1,7 +1,7 @@
 #pragma once
-// Lookup: finds the member that a grain's row names, and names one if there is none. The row is the
-// only directory. It changes its owner by that owner's own write or after its death, so a node that
-// reads its own number there may start the grain. Only in the grain's turns.
+// Lookup finds the member that owns a grain's row, and assigns an owner if there is none. The row
+// is the only directory. Its owner changes only through that owner's own write or after its death,
+// so a node that reads its own id there may activate the grain. Use it only in the grain's turns.
 
 #include "placement/route_context.hpp"
 
@@ -11,15 +11,16 @@ class Lookup {
 public:
     enum class Outcome : std::uint8_t { pending, found, store_failed, no_capable_node };
 
-    // After so many milliseconds.
+    // Starts the lookup after `pause` milliseconds.
     Lookup(RouteContext& context, std::int64_t pause)
         : context_(context), begins_(context.now() + pause)
     {}
-    // Begins by giving the row away.
+    // Starts by transferring the row to another node.
     Lookup(RouteContext& context, StoreClaim transfer);
 
     Outcome advance();
-    // Afterwards. The row has its bytes if it names this node.
+    // Returns the result of a finished lookup. It includes the stored state if this node is the
+    // owner.
     LoadResult& result() { return pending_->result; }
 
 private:

@@ -1,7 +1,7 @@
 #pragma once
-// Inheritance: the mailbox that a grain brings along to this node. Its messages are older than all
-// that wait for the grain here, so they go ahead of those. While it lasts, the node does not leave.
-// Only in the grain's turns.
+// MailboxTransfer collects the mailbox of a grain that is migrating to this node. Its messages are
+// older than any that wait for the grain here, so they are queued first. A drain of this node waits
+// while the transfer exists. Use it only in the grain's turns.
 
 #include "message/inbox_level.hpp"
 #include "placement/route_context.hpp"
@@ -10,12 +10,13 @@ namespace janus::detail {
 
 class MailboxTransfer {
 public:
-    // `epoch` is that of the former host.
+    // `epoch` is the row's epoch under the previous host.
     MailboxTransfer(RouteContext& context, std::uint64_t epoch) : context_(context), epoch_(epoch)
     {}
 
     void add(OwnedEnvelope message) { messages_.push_back(std::move(message)); }
-    // Not if the grain was elsewhere in between, and may have handled newer ones.
+    // Does nothing if the grain had another host in between, where it may have handled newer
+    // messages.
     void put_into_mailbox(std::uint64_t epoch)
     {
         Cell& cell = context_.cell;

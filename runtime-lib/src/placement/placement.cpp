@@ -64,7 +64,7 @@ std::vector<NodeId> Placement::candidates(GrainType const& type, std::uint32_t r
     return best;
 }
 
-// It is charged at once, so that a new node is not stormed.
+// The chosen node's load is incremented at once, so that a new node is not flooded with grains.
 NodeId Placement::pick(std::vector<NodeId> const& nodes)
 {
     if (nodes.empty()) {

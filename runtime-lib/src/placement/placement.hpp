@@ -1,6 +1,6 @@
 #pragma once
-// Placement: what the routes of one node share: the members as it knows them, the grains that it
-// hosts, and the choice of a node for one that has none. Any thread.
+// Placement holds what all routes of one node share: the membership view, the hosted grains, and
+// the policy that chooses a host for a grain. It is thread-safe.
 
 #include <map>
 
@@ -24,30 +24,32 @@ public:
 
     std::shared_ptr<MembershipView const> membership();
     void set_membership(MembershipView membership);
-    // How many grains each member hosts.
+    // Returns how many grains each member hosts.
     std::map<NodeId, std::int64_t> loads();
     void set_loads(std::map<NodeId, std::int64_t> loads);
 
-    // The less loaded of two random members that can host it (Mitzenmacher, "The power of two
-    // choices"). Those that drain or know only an older revision come last. 0 if there is none.
+    // Returns the less loaded of two random members that can host the type (Mitzenmacher, "The
+    // power of two choices"), or 0 if there is none. Members that drain or have only an older
+    // revision are chosen last.
     NodeId choose(GrainType const& type, std::uint32_t revision);
-    // The same among other nodes that do not drain.
+    // Chooses like `choose`, but only among the other nodes that are not draining.
     NodeId choose_another(GrainType const& type);
     bool has_another(GrainType const& type);
 
     void add_hosted(Address grain, GrainType const& type);
     void remove_hosted(Address grain, GrainType const& type);
-    // The next ones after `cursor`, which moves on, and back to 0 at the end.
+    // Returns up to `limit` hosted grains after `cursor`, and advances the cursor, which wraps to
+    // 0.
     std::vector<Address> hosted(std::uint32_t& cursor, std::size_t limit);
-    // By the name of the type.
+    // Returns the number of hosted grains for each type name.
     std::map<std::string_view, std::int64_t> counts();
 
-    // A request has gone along with its grain, and its answer will pass this node.
+    // Records a request that was transferred with its grain, and whose reply will pass this node.
     void relay(ReplySlot& request);
     bool is_relaying();
 
     std::shared_ptr<void const> const migrations =
-        std::make_shared<char>(); // a drain waits for holders
+        std::make_shared<char>(); // a drain waits until all copies are released
     GrainHost& host;
     Peers& peers;
     Lease const& lease;
@@ -56,13 +58,13 @@ public:
     std::atomic<bool> is_leaving{false};
 
 private:
-    // Under the lock.
+    // These two require the lock.
     std::vector<NodeId> candidates(GrainType const& type, std::uint32_t revision, bool is_move);
     NodeId pick(std::vector<NodeId> const& nodes);
 
     Lock lock_;
     std::shared_ptr<MembershipView const> membership_ = std::make_shared<MembershipView>();
-    std::map<NodeId, std::int64_t> loads_;    // with the choices since they were reported
+    std::map<NodeId, std::int64_t> loads_;    // reported loads plus the placements since
     std::map<std::uint32_t, Address> hosted_; // by generation
     std::map<std::string_view, std::int64_t> counts_;
     std::vector<SharedRequest> relayed_;

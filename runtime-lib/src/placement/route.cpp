@@ -13,7 +13,7 @@ namespace janus::detail {
 
 namespace {
 
-// More are a sign that nodes disagree about the members, which takes a moment to pass.
+// More attempts suggest that nodes disagree about the members, which takes a moment to resolve.
 constexpr std::uint32_t quick_attempts = 6;
 
 } // namespace
@@ -46,7 +46,7 @@ bool Route::forget_all()
 {
     incoming_transfer_.reset();
     if (hosting_) {
-        // Their senders have gone on with the next host.
+        // Refuse the queued messages, because their senders have continued with the next host.
         context_.grain.refuse_messages(AskError{AskError::NodeLost{}});
         if (context_.self == context_.placement.lease.holder() && hosting_->has_subscribers()) {
             hosting_->revoke();
@@ -93,7 +93,7 @@ GrainRoute::Place Route::locate(bool is_wanted)
             if (!look_up()) {
                 return Place::unknown;
             }
-            is_wanted = is_wanted && (attempts_ != 0 || hosting_); // else it was refused
+            is_wanted = is_wanted && (attempts_ != 0 || hosting_); // unless the lookup refused it
         } else if (subscription_ && is_node_lost(subscription_->host)) {
             lose_host();
         } else if (subscription_ && subscription_->is_granted) {
@@ -101,7 +101,7 @@ GrainRoute::Place Route::locate(bool is_wanted)
         } else if (subscription_ && pending_subscribers_.empty()) {
             context_.wake_within(RouteContext::soon);
             return Place::unknown;
-        } else if (subscription_) { // others think that it is here
+        } else if (subscription_) { // other nodes believe that the grain is here
             unsubscribe();
             hint_ = 0;
         } else if (!is_needed(is_wanted)) {
@@ -163,7 +163,7 @@ void Route::on_control(GrainControl const& control)
             return context_.tell(subscription, {GrainControl::release});
         }
         subscription_->is_granted = true;
-        incoming_transfer_.reset(); // the move was given up, or its node has died
+        incoming_transfer_.reset(); // the migration was aborted, or its source died
         attempts_ = 0;
         return;
     case GrainControl::revoke:
@@ -205,7 +205,7 @@ void Route::redirect_pending_subscribers(NodeId host)
     }
 }
 
-// Not as an effect of the grain's turn, which may be waiting for the asker.
+// The replies bypass the grain's held effects, because its turn may be waiting for a waiter.
 void Route::reply_to_waiters(NodeId host)
 {
     EffectBuffer* const effects = std::exchange(current().effects, nullptr);
@@ -288,7 +288,7 @@ void Route::found(LoadResult result)
     }
 }
 
-// The grain may be awake somewhere all the same, so the members are asked in turn.
+// The grain may still be active on some node, so the other members are asked in turn.
 void Route::store_failed(LoadResult const& result)
 {
     context_.runtime.metrics.store_errors.increment("lookup");
@@ -323,7 +323,7 @@ void Route::refuse(AskError const& error)
     attempts_ = 0;
 }
 
-// -- with its host elsewhere
+// -- when another node is the host
 
 void Route::subscribe(NodeId node, GrainControl::Kind how)
 {
@@ -362,7 +362,8 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
         context_.tell(subscription, {GrainControl::activate});
     }
     bool migrations = false;
-    // During its barrier they wait here, where this ticket would pass for their outcome.
+    // Commands wait here during a barrier, because the current subscription would be mistaken for a
+    // sign that they have completed.
     for (GrainControl const& command :
          barrier_ ? std::vector<GrainControl>() : std::exchange(commands_, {})) {
         migrations = migrations || command.kind == GrainControl::move;
@@ -371,7 +372,7 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
     for (SuspendedTimer& timer : std::exchange(timers_, {})) {
         context_.placement.peers.send_timer(host, std::move(timer));
     }
-    if (migrations) { // the next ticket comes when that is over
+    if (migrations) { // the next subscription is granted after the migration
         unsubscribe();
         return locate(false);
     }

@@ -1,7 +1,7 @@
 #pragma once
-// Route: one grain as one node of a cluster knows it. It looks the owner up; then it either hosts
-// the grain, or holds a ticket of the host and passes the mailbox on. In between messages wait in
-// that mailbox, with its limits. Only in the grain's turns.
+// Route is one node's state for one grain in a cluster. It looks up the grain's owner, and then
+// either hosts the grain or subscribes to the host and forwards the mailbox. In the meantime,
+// messages wait in that mailbox, subject to its limits. Use it only in the grain's turns.
 
 #include <janus/reply.hpp>
 
@@ -31,15 +31,15 @@ public:
     void accept_transferred(OwnedEnvelope message) override;
     void ended(ExitReason const& reason) override;
 
-    // Answers with the host, once the moves asked for so far are over.
+    // Replies with the grain's host once all migrations that were requested so far have ended.
     void find_host(Reply<NodeId> reply) { waiters_.push_back(std::move(reply)); }
-    // The token comes behind the messages that are in the mailbox now.
+    // Queues the token after the messages that are in the mailbox now.
     void follow(Barrier::Token token) { tokens_.push_back(std::move(token)); }
-    // Nothing happens unless the grain is hosted here.
+    // Starts a migration. Does nothing unless the grain is hosted here.
     void begin(Migration move);
-    // Neither does it move, nor is its host looked for.
+    // Returns whether no migration and no lookup is in progress.
     bool is_settled() const;
-    // What it knows is void, and its next turn will see to that.
+    // Returns whether the route's state is invalid. The grain's next turn then resets it.
     bool is_lost() const;
     GrainActivation& grain() const { return context_.grain; }
 
@@ -53,19 +53,20 @@ private:
 
     bool is_watched() const;
     bool is_needed(bool is_wanted) const;
-    // False while other nodes may still send here.
+    // Resets the route. Returns false while other nodes may still send to this node.
     bool forget_all();
     void serve();
     void handle_command(GrainControl const& command);
-    // False while what the grain has sent from here could be overtaken.
+    // Returns false while messages that the grain has sent from this node could be overtaken.
     bool raise_barrier();
     void watch_barrier();
-    // What it has sent from its former host may still be on its way.
+    // Returns whether messages that the grain sent from its previous host may still be in transit.
+    // If so, it also arms the timer for the end of the hold.
     bool is_held();
     void on_barrier_message(GrainControl const& control);
     void hand_over();
     void on_transfer_message(GrainControl const& control);
-    // False while it waits.
+    // Advances the lookup, and returns false while it is pending.
     bool look_up();
     void found(LoadResult result);
     void store_failed(LoadResult const& result);
@@ -78,32 +79,33 @@ private:
     void reply_to_waiters(NodeId host);
 
     RouteContext context_;
-    // At most one of the three.
+    // At most one of these three is set.
     std::optional<Lookup> lookup_;
     std::optional<Subscription> subscription_;
     std::unique_ptr<Hosting> hosting_;
 
-    std::vector<SubscriptionId> pending_subscribers_; // other nodes that wait for a ticket
-    std::vector<GrainControl> commands_;              // for the host, when there is one
-    std::vector<SuspendedTimer> timers_;              // likewise
+    std::vector<SubscriptionId> pending_subscribers_; // nodes that wait for a grant
+    std::vector<GrainControl> commands_;              // waiting until the host is known
+    std::vector<SuspendedTimer> timers_;              // waiting until the host is known
     std::vector<Reply<NodeId>> waiters_;
     std::unique_ptr<MailboxTransfer> incoming_transfer_;
-    std::unique_ptr<Migration> migration_; // whose row is being given away
+    std::unique_ptr<Migration> migration_; // set while the row is being transferred
 
     RecentReceivers receivers_{context_.runtime};
-    std::unique_ptr<Barrier> barrier_;   // of its last move from here
-    std::vector<Barrier::Token> tokens_; // of grains that have sent to it
-    SubscriptionId hold_;                // of its former host
+    std::unique_ptr<Barrier> barrier_;   // from the last migration away from here
+    std::vector<Barrier::Token> tokens_; // from migrating grains that sent to this one
+    SubscriptionId hold_;                // identifies the previous host's hold
     std::int64_t held_until_ = 0;
 
-    NodeId hint_ = 0; // who knows more than the store will soon
-    // Somebody was told that it is here, which a sleep must not undo at once.
+    NodeId hint_ = 0; // a node that probably knows the host; asked before the store
+    // Set when a caller was told that the grain is here. The row is then kept for a while after a
+    // deactivation.
     bool is_pinned_ = false;
-    std::uint32_t attempts_ = 0; // since it last knew the host
-    std::int64_t used_ = 0;      // when; while it knows no host, since when it tries
+    std::uint32_t attempts_ = 0; // lookups since the host was last known
+    std::int64_t used_ = 0;      // last use, or the start of the search for a host
 };
 
-// Runs `work(route)` in the grain's turn. Any thread.
+// Runs `work(route)` in the grain's turn. It may be called on any thread.
 void post_to_route(Address grain, std::function<void(Route&)> work);
 
 } // namespace janus::detail

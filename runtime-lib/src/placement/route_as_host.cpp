@@ -1,4 +1,4 @@
-// A route whose own node is the grain's host.
+// The part of Route that runs while this node hosts the grain.
 
 #include "actor/cold_state.hpp"
 #include "placement/route.hpp"
@@ -10,7 +10,7 @@ GrainRoute::Permit Route::permit()
     if (is_lost()) {
         return Permit::lost;
     }
-    watch_barrier(); // its move may have failed
+    watch_barrier(); // a failed migration may have left a barrier
     serve();
     if (context_.has_lease() ||
         context_.runtime.should_inject(Faults::Site::bug_replies_without_lease)) {
@@ -53,7 +53,8 @@ void Route::serve()
         hosting_->revoke_once();
     } else if (!hosting_->move() &&
                !context_.runtime.should_inject(Faults::Site::bug_ignores_pending_subscriber)) {
-        // A ticket says that the orders before it are done. But the hold may end only with one.
+        // A grant implies that all earlier commands are done. The previous host is exempt, because
+        // it may need a subscription to end the hold.
         for (SubscriptionId const subscription : std::exchange(pending_subscribers_, {})) {
             commands_.empty() || subscription.node == hold_.node
                 ? hosting_->grant(subscription)
@@ -87,14 +88,15 @@ void Route::handle_command(GrainControl const& command)
         used_ = context_.now();
         return begin({command.node, "requested"});
     default:
-        return; // of a newer version
+        return; // a command from a newer version
     }
 }
 
 void Route::begin(Migration move)
 {
     auto const membership = context_.placement.membership();
-    // Its former host may need a ticket to end the hold, and gets none during a move.
+    // Do not migrate during a hold. The previous host may need a subscription to end the hold, and
+    // none is granted during a migration.
     if (hosting_ && !is_held() && membership->is_active(move.target) &&
         membership->find(move.target)->revision_of(grain().type().name) != 0) {
         hosting_->begin(std::move(move));
@@ -117,7 +119,8 @@ void Route::on_transfer_message(GrainControl const& control)
     } else if (control.kind != GrainControl::offer) {
         hosting_ ? hosting_->on_reply(control) : void();
     } else if (!hosting_ && !is_lost() && !(subscription_ && subscription_->is_granted)) {
-        // First, for a drain that begins now must wait for it.
+        // Create the transfer before checking for a drain, so that a drain that starts now waits
+        // for it.
         auto expected = std::make_unique<MailboxTransfer>(context_, control.epoch);
         if (!context_.placement.is_draining) {
             incoming_transfer_ = std::move(expected);
@@ -179,7 +182,7 @@ void Route::on_barrier_message(GrainControl const& control)
 void Route::hand_over()
 {
     migration_ = std::make_unique<Migration>(*hosting_->move());
-    // Those that have just come with it.
+    // Also take along the timers that have only just arrived with the grain.
     std::ranges::move(context_.cell.cold_state->timers.suspend_all_but({}),
                       std::back_inserter(timers_));
     if (migration_->was_awake || !timers_.empty()) {

@@ -1,6 +1,7 @@
 #pragma once
-// RouteContext: the grain of a Route, and how its parts reach other nodes and wait. Who waits for a
-// node sets the timer too, and so notices by itself if that is gone. Only in the grain's turns.
+// RouteContext gives the parts of a Route access to their grain, to other nodes and to a timer. A
+// part that waits for a node also sets the timer, so that it notices if that node is gone. Use it
+// only in the grain's turns.
 
 #include <janus/detail/message/timer.hpp>
 
@@ -8,10 +9,11 @@
 
 namespace janus::detail {
 
-// The right of one node to send to a grain's host, until that recalls it. Notes about an earlier
-// one may still be on their way, hence the number.
+// Identifies a subscription, which is a node's right to send to a grain's host until the host
+// revokes it. The number is needed because control messages about an earlier subscription may still
+// be in transit. Mailbox transfers and holds are identified in the same way.
 struct SubscriptionId {
-    NodeId node = 0; // the other one
+    NodeId node = 0; // the other node
     std::uint64_t number = 0;
 
     friend bool operator==(SubscriptionId, SubscriptionId) = default;
@@ -19,7 +21,7 @@ struct SubscriptionId {
 
 class RouteContext {
 public:
-    // Milliseconds until it looks again.
+    // Polling intervals, in milliseconds.
     static constexpr std::int64_t soon = 25;
     static constexpr std::int64_t much_later = 60'000;
 
@@ -32,7 +34,7 @@ public:
     std::int64_t now() const { return now_milliseconds(cell); }
     bool has_lease() const { return placement.lease.is_held_by(self); }
 
-    // The grain's cell on that node.
+    // Returns the address of the grain on the given node.
     Address on(NodeId node) const
     {
         Address there = address_of(cell);
@@ -58,7 +60,7 @@ public:
     GrainActivation& grain;
     Cell& cell;
     Runtime& runtime;
-    NodeId self; // the member that this node was when the route learnt what it knows
+    NodeId self; // this node's member id when the route's state was established
 
 private:
     Timer timer_;
