@@ -13,7 +13,7 @@ _janusc() {
             sed 's/^ *\(-., *\)\?//')
     elif ((COMP_CWORD == 2)); then
         words=$("$program" "${COMP_WORDS[1]}" --help 2>/dev/null |
-            sed -n 's/^ *\(ACTION\|PHASE\) *:{\([a-z,]*\)}.*/\2/p' | tr , ' ')
+            sed -n 's/^ *\(ACTION\|PHASE\) *:{\([a-z,-]*\)}.*/\2/p' | tr , ' ')
     fi
     mapfile -t COMPREPLY < <(compgen -W "${words-}" -- "$word")
 }
