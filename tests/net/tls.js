@@ -72,7 +72,9 @@ tests({
   },
   async "both sides say that a certificate has run out"() {
     await run("openssl req -new -key two/node.key -subj /CN=old -addext subjectAltName=IP:127.0.0.1 -out old.csr");
-    await run("openssl x509 -req -in old.csr -copy_extensions copy -CA two/ca.pem -CAkey two/ca.key -days -1 -out one/node.pem");
+    // OpenSSL 3.0 lacks the options for dates, and 4.0 refuses a negative number of days.
+    const sign = "openssl x509 -req -in old.csr -copy_extensions copy -CA two/ca.pem -CAkey two/ca.key -out one/node.pem";
+    await run(`${sign} -not_before 20200101000000Z -not_after 20200102000000Z || ${sign} -days -1`);
     assert.equal(await run(`net_site get ${url}/size two`), "TLS: certificate has expired");
     await site.says("has expired");
     await site.end();
