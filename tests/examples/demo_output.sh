@@ -16,5 +16,6 @@ read -r balance confirmed failed <<<"${BASH_REMATCH[*]:1}"
 expect 'eve on c: balance ([0-9]+); ([0-9]+) calls confirmed, 0 failed'
 ((BASH_REMATCH[1] == BASH_REMATCH[2]))
 expect 'the account is overdrawn: -60'
+expect 'to reproduce: [^ ]+ --sim --seed [0-9]+ -- race'
 expect 'fixed[[:space:]]+100 seeds passed, 0 failed'
 [[ $shown != *backtrace* && $shown != *" /"* ]]

@@ -27,7 +27,7 @@ void show(std::uint64_t seed)
     }
     std::cout << "DIFFERENCE with seed " << seed
               << " at the last of these events: " << result.difference
-              << "\nagain: ./dev sim supervision --seed " << seed << '\n';
+              << "\nto reproduce: ./dev sim supervision --seed " << seed << '\n';
 }
 
 } // namespace

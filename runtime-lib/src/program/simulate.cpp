@@ -1,5 +1,7 @@
 #include "program/simulate.hpp"
 
+#include <algorithm>
+#include <cctype>
 #include <cstdlib>
 #include <memory>
 #include <optional>
@@ -187,6 +189,22 @@ void SeedRun::fail(SimJob const& job, TestFailure const& failure)
     std::_Exit(1);
 }
 
+std::string quoted_for_shell(std::string_view word)
+{
+    auto const is_plain = [](unsigned char c) {
+        return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.' || c == '/';
+    };
+    if (!word.empty() && std::ranges::all_of(word, is_plain)) {
+        return std::string(word);
+    }
+    std::string quoted = "'";
+    for (char const c : word) {
+        quoted += c == '\'' ? "'\\''" : std::string(1, c);
+    }
+    return quoted + "'";
+}
+
+// Returns the command that repeats the run of `seed`.
 std::string repetition(SimSettings const& settings, Options const& options, std::uint64_t seed)
 {
     bool const by_janusc = !settings.repeat_as.empty();
@@ -194,7 +212,14 @@ std::string repetition(SimSettings const& settings, Options const& options, std:
     line += fmt::format(" --sim --seed {}", seed);
     line += settings.nodes == 1 ? "" : fmt::format(" --nodes {}", settings.nodes);
     line += settings.faults == "none" ? "" : " --faults " + settings.faults;
-    return line + (by_janusc ? " " + settings.repeat_as : "");
+    if (by_janusc) {
+        return fmt::format("{} {}", line, settings.repeat_as);
+    }
+    line += options.arguments.is_empty() ? "" : " --";
+    for (String const& argument : options.arguments) {
+        line += " " + quoted_for_shell(argument.view());
+    }
+    return line;
 }
 
 std::uint64_t run_seed(SimSettings const& settings, Options const& options,

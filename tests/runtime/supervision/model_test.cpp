@@ -12,7 +12,7 @@ TEST_CASE("supervisors agree with the reference model", "[supervision][model]")
 {
     for (std::uint64_t seed = 1; seed <= 500; ++seed) {
         ScenarioResult const result = run_scenario(seed, false);
-        INFO("again: ./dev sim supervision --seed " << seed);
+        INFO("to reproduce: ./dev sim supervision --seed " << seed);
         REQUIRE(result.difference == "");
     }
 }
