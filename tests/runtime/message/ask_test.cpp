@@ -112,6 +112,11 @@ TEST_CASE("a reply made by hand can be waited for again", "[ask]")
     REQUIRE(world.now() == 50);
 }
 
+TEST_CASE("waiting for an empty reply panics", "[actor]")
+{
+    REQUIRE_THROWS_AS((void)janus::Reply<std::int64_t>{}.wait(), janus::Panic);
+}
+
 // In real time: only a worker puts timers off.
 TEST_CASE("a distant deadline passes although its timer was put off", "[actor]")
 {

@@ -160,10 +160,10 @@ template <class T> Reply<T> Reply<T>::create()
 
 template <class T> Asking<T> Reply<T>::wait(Duration timeout) const
 {
-    Slot& target = *slot();
-    if (target.waiter != &detail::current_cell()) [[unlikely]] {
+    if (!has_slot() || slot()->waiter != &detail::current_cell()) [[unlikely]] {
         panic("P005", "only the creator of a `Reply` can wait for it");
     }
+    Slot& target = *slot();
     target.owners.fetch_add(1, std::memory_order_relaxed);
     return Asking<T>(&target, detail::request_deadline(*target.waiter, timeout), false);
 }
