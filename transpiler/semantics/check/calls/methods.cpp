@@ -233,18 +233,6 @@ Expr* Methods::value_method(Expr* receiver, ast::Name name, CallArguments const&
             return call_builtin(*found->second[0], {receiver}, found->second[0]->result,
                                 arguments.span);
     }
-    if (name.text == "contains" && type->kind == TypeKind::range && arguments.written.size() == 1 &&
-        receiver->kind == ExprKind::range) {
-        auto& range = as<RangeValue>(*receiver);
-        Expr* value = check_as(arguments.written[0].value, range.low->type);
-        auto* made = node<Logical>(ExprKind::and_, arguments.span, scalar(TypeKind::boolean));
-        made->left = parts_.operators.comparison(BinaryOp::less_equal, range.low, value,
-                                                 arguments.span, arguments.span);
-        made->right =
-            parts_.operators.comparison(range.exclusive ? BinaryOp::less : BinaryOp::less_equal,
-                                        value, range.high, arguments.span, arguments.span);
-        return made;
-    }
     return nullptr;
 }
 
