@@ -203,6 +203,11 @@ Expr* Calls::call_value(Expr* callee, CallArguments const& arguments)
     if (arguments.written.size() != count)
         return wrong_argument_count("this function", count, arguments.written.size(),
                                     arguments.span);
+    for (ast::Argument const& argument : arguments.written)
+        if (argument.name)
+            return fail(Diagnostic{Code::S2001, argument.name.span,
+                                   "the parameters of a function value have no names"}
+                            .suggest("remove the names, and pass the arguments in order"));
     std::vector<Expr*> values;
     for (std::size_t at = 0; at < count; ++at)
         values.push_back(
