@@ -82,7 +82,7 @@ TEST_CASE("a name made in front of closed scopes is none of theirs")
     CHECK(names.make("value") == "value_2");
     names.close();
     names.close();
-    CHECK(names.make_in_front("value") == "value_3");
+    CHECK(names.make_for_outer_scope("value") == "value_3");
     CHECK(names.make("value") == "value");
 }
 

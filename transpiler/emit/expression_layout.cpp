@@ -73,7 +73,7 @@ bool is_comparison(int level)
     return level == 8 || level == 9;
 }
 
-bool mixes_badly(Expr const& outer, Expr const& inner)
+bool needs_parentheses_for_clarity(Expr const& outer, Expr const& inner)
 {
     // g++ and clang ask for parentheses in these mixtures.
     if (inner.kind != ExprKind::binary)
@@ -94,7 +94,7 @@ void add_in_parentheses(Layout& layout, Expr const& inner)
 
 void add_operand(Layout& layout, Expr const& outer, Expr const& inner, int level)
 {
-    if (level_of(inner) >= level && !mixes_badly(outer, inner))
+    if (level_of(inner) >= level && !needs_parentheses_for_clarity(outer, inner))
         add_expression(layout, inner);
     else
         add_in_parentheses(layout, inner);

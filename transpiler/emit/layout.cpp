@@ -73,8 +73,8 @@ private:
     }
 
     /// Columns from the end of an item up to the first place where the line may end.
-    [[nodiscard]] std::size_t columns_behind(std::size_t at, Part const& part,
-                                             Mode const& mode) const
+    [[nodiscard]] std::size_t columns_after(std::size_t at, Part const& part,
+                                            Mode const& mode) const
     {
         std::size_t const from = layout_.items_[at].end;
         std::size_t inside = 0; // in a group up to this item
@@ -105,8 +105,7 @@ private:
             case Kind::soft_break: {
                 bool taken = mode.broken;
                 if (mode.fill && mode.broken && !std::exchange(first, false))
-                    taken =
-                        column() + item.end - item.begin + columns_behind(i, part, mode) > width;
+                    taken = column() + item.end - item.begin + columns_after(i, part, mode) > width;
                 if (taken)
                     new_line(mode.depth);
                 else
@@ -114,7 +113,7 @@ private:
                 break;
             }
             case Kind::group:
-                print_group(i, mode.depth, columns_behind(i, part, mode));
+                print_group(i, mode.depth, columns_after(i, part, mode));
                 break;
             }
         }

@@ -23,12 +23,12 @@ std::string fields_text(std::vector<cpp::Field> const& fields)
 }
 
 /// Functions that make the defaults of fields.
-std::string makers_text(std::vector<cpp::Field> const& fields)
+std::string default_functions_text(std::vector<cpp::Field> const& fields)
 {
     std::string text;
     for (cpp::Field const& field : fields)
-        if (!field.made_by.empty())
-            text += "static " + field.type + " " + field.made_by + "();\n";
+        if (!field.default_function.empty())
+            text += "static " + field.type + " " + field.default_function + "();\n";
     return text;
 }
 
@@ -47,7 +47,7 @@ std::string equality_text(std::string const& name, bool comparable)
 }
 
 /// A parameter must not hide a field.
-std::string unlike_fields(std::string name, std::vector<cpp::Field> const& fields)
+std::string name_unused_by_fields(std::string name, std::vector<cpp::Field> const& fields)
 {
     while (std::any_of(fields.begin(), fields.end(),
                        [&](cpp::Field const& field) { return field.name == name; }))
@@ -58,8 +58,8 @@ std::string unlike_fields(std::string name, std::vector<cpp::Field> const& field
 /// A template is looked at where it is used, not here.
 std::string late_equality_text(std::string const& name, std::vector<cpp::Field> const& fields)
 {
-    std::string const left = unlike_fields("left", fields);
-    std::string const right = unlike_fields("right", fields);
+    std::string const left = name_unused_by_fields("left", fields);
+    std::string const right = name_unused_by_fields("right", fields);
     std::string equal;
     for (cpp::Field const& field : fields)
         equal += (equal.empty() ? "" : " && ") + left + "." + field.name + " == " + right + "." +
@@ -71,17 +71,17 @@ std::string late_equality_text(std::string const& name, std::vector<cpp::Field> 
 /// Operators declared beside the type are found by argument-dependent lookup.
 std::string own_equality_text(std::string const& name, std::vector<cpp::Field> const& fields)
 {
-    std::string const left = unlike_fields("left", fields);
-    std::string const right = unlike_fields("right", fields);
+    std::string const left = name_unused_by_fields("left", fields);
+    std::string const right = name_unused_by_fields("right", fields);
     return "template <std::same_as<" + name + "> Same>\nfriend bool operator==(Same const& " +
            left + ", Same const& " + right + ")\n{\n    return janus_equal(" + left + ", " + right +
            ");\n}";
 }
 
 std::string equality_text(std::string const& name, std::vector<cpp::Field> const& fields,
-                          bool compares_late)
+                          bool defers_equality)
 {
-    if (compares_late && !fields.empty() && is_comparable(fields))
+    if (defers_equality && !fields.empty() && is_comparable(fields))
         return late_equality_text(name, fields);
     return equality_text(name, is_comparable(fields));
 }
@@ -95,7 +95,7 @@ std::string record_text(std::string const& name, std::string const& head, cpp::L
                   {"template", head},
                   {"name", name},
                   {"fields", fields_text(fields) + more},
-                  {"equality", makers_text(fields) + equality}};
+                  {"equality", default_functions_text(fields) + equality}};
     if (stored.empty())
         return render("struct_empty.hpp.in", values);
     values.emplace_back("stored", stored);
@@ -135,7 +135,7 @@ std::string sum_text(cpp::DataType const& type)
     bool comparable = true;
     for (cpp::Case const& one : type.cases) {
         cases += record_text(one.name, {}, {}, one.fields,
-                             equality_text(one.name, one.fields, type.compares_late),
+                             equality_text(one.name, one.fields, type.defers_equality),
                              reply_member(type, one));
         comparable = comparable && is_comparable(one.fields);
     }
@@ -148,8 +148,8 @@ std::string sum_text(cpp::DataType const& type)
          {"enumeration",
           list_text("enum class Case : std::uint8_t { ", case_names(type), " };", 4)},
          {"value", list_text("janus::Variant<", case_names(type), ">" + first_case_text(type), 4)},
-         {"equality", type.compares_itself ? own_equality_text(type.name, {})
-                                           : equality_text(type.name, comparable)}});
+         {"equality", type.has_custom_equality ? own_equality_text(type.name, {})
+                                               : equality_text(type.name, comparable)}});
 }
 
 std::string enum_text(cpp::DataType const& type)
@@ -280,9 +280,9 @@ std::string type_text(cpp::DataType const& type)
     switch (type.kind) {
     case cpp::DataKind::structure:
         return record_text(type.name, type.template_head, type.doc, type.fields,
-                           type.compares_itself
+                           type.has_custom_equality
                                ? own_equality_text(type.name, type.fields)
-                               : equality_text(type.name, type.fields, type.compares_late));
+                               : equality_text(type.name, type.fields, type.defers_equality));
     case cpp::DataKind::sum:
         return sum_text(type);
     case cpp::DataKind::enumeration:

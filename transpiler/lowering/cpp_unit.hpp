@@ -19,13 +19,13 @@ struct Field {
     std::string name;        // in C++
     std::string stored_name; // in Janus
     std::optional<Expr> initial;
-    bool stored = true;         // part of `serialize`
-    std::string stored_as = {}; // another name in the stored form, or "#7"
-    bool session = false;       // kept in memory while its grain sleeps
-    std::string made_by = {};   // a static function of the type, which `initial` calls
-    bool local = false;         // a function: part of the value, but without a stored form
-    bool has_default = false;   // that the program wrote
-    std::string json_name = {}; // empty: as in Janus
+    bool stored = true;                // part of `serialize`
+    std::string stored_as = {};        // another name in the stored form, or "#7"
+    bool session = false;              // kept in memory while its grain sleeps
+    std::string default_function = {}; // a static function of the type, which `initial` calls
+    bool local = false;                // a function: part of the value, but without a stored form
+    bool has_default = false;          // that the program wrote
+    std::string json_name = {};        // empty: as in Janus
 };
 
 struct Function {
@@ -78,9 +78,9 @@ struct DataType {
     bool error = false;
     bool message = false;
     bool flags = false;
-    bool foreign = false;         // C++ declares it; only what the runtime must know is said
-    bool compares_itself = false; // with `janus_equal`
-    bool compares_late = false;   // its fields can only be compared once all types are known
+    bool foreign = false;             // C++ declares it; only what the runtime must know is said
+    bool has_custom_equality = false; // with `janus_equal`
+    bool defers_equality = false;     // its fields can only be compared once all types are known
 };
 
 /// A member of an `Impl`, spelled as code outside of every namespace sees it.

@@ -2,7 +2,7 @@
 
 #include "lowering/values/effects.hpp"
 #include "lowering/values/last_use.hpp"
-#include "lowering/values/mentions.hpp"
+#include "lowering/values/local_usage.hpp"
 #include "semantics/analyse/waits.hpp"
 #include "semantics/program/walk.hpp"
 
@@ -34,15 +34,15 @@ static bool awaits(std::vector<cpp::Stmt> const& statements)
     });
 }
 
-std::vector<cpp::Stmt> Body::lower(Expr& body, Mentions mentions)
+std::vector<cpp::Stmt> Body::lower(Expr& body, LocalUsage usage)
 {
     Stmts statements;
     out_ = &statements;
     last_uses_ = last_uses(body);
-    mentions_ = std::move(mentions);
+    usage_ = std::move(usage);
     begin_turn(body);
     bool const counts =
-        std::any_of(mentions_.bound.begin(), mentions_.bound.end(), [](Local const* local) {
+        std::any_of(usage_.bound.begin(), usage_.bound.end(), [](Local const* local) {
             return is_integer(local->type) && integer_bits(local->type) == 64;
         });
     if (counts)
@@ -67,8 +67,8 @@ cpp::Expr Body::lower_value(Expr& expression, std::vector<cpp::Stmt>& before)
 {
     out_ = &before;
     last_uses_ = last_uses(expression);
-    mentions_ = mentions_in(expression);
-    cpp::Expr lowered = value(expression, use_give);
+    usage_ = local_usage_in(expression);
+    cpp::Expr lowered = value(expression, use_store);
     out_ = nullptr;
     return lowered;
 }
@@ -76,7 +76,7 @@ cpp::Expr Body::lower_value(Expr& expression, std::vector<cpp::Stmt>& before)
 cpp::Expr Body::lower_argument(Expr& expression, std::vector<cpp::Stmt>& before)
 {
     out_ = &before;
-    mentions_ = mentions_in(expression);
+    usage_ = local_usage_in(expression);
     cpp::Expr lowered = value(expression, use_read);
     out_ = nullptr;
     return lowered;
@@ -97,9 +97,9 @@ cpp::Expr Body::lower_guard(Expr& expression)
     return cpp::call(cpp::lambda(std::move(lambda)), {});
 }
 
-std::vector<cpp::Stmt> Body::lower_leaving_guard(Expr& expression, Stmts passed)
+std::vector<cpp::Stmt> Body::lower_guard_with_jump(Expr& expression, Stmts passed)
 {
-    mentions_ = mentions_in(expression);
+    usage_ = local_usage_in(expression);
     return collected([&] {
         pending_.span = expression.span;
         cpp::Expr condition = value(expression, use_pass);
@@ -130,10 +130,10 @@ void Body::add_all(Stmts statements)
 
 std::string Body::temporary(std::string_view hint, TypeRef type, cpp::Expr value)
 {
-    return held_as(names_.make(hint), type, std::move(value));
+    return declare_temporary(names_.make(hint), type, std::move(value));
 }
 
-std::string Body::held_as(std::string name, TypeRef type, cpp::Expr value)
+std::string Body::declare_temporary(std::string name, TypeRef type, cpp::Expr value)
 {
     temporaries_.insert(name);
     add(declaration(module_.spell(type), name, std::move(value)));
@@ -232,7 +232,7 @@ void Body::into(Expr& expression, Target const& target)
     if (expression.copies_objects && separated_ != &expression)
         return finish(value(expression), expression, target);
     if (target.kind != Target::Kind::discard) {
-        if (auto simple = simple_branching(expression, use_give))
+        if (auto simple = simple_branching(expression, use_store))
             return finish(std::move(*simple), expression, target);
     }
     switch (expression.kind) {
@@ -284,12 +284,12 @@ void Body::into(Expr& expression, Target const& target)
     }
     bool const discards = target.kind == Target::Kind::discard;
     if ((discards || target.kind == Target::Kind::declare) && waits(expression)) {
-        wanted_name_ = discards ? nobody : target.name;
-        wanted_type_ = target.type;
-        value(expression, use_give);
+        result_name_ = discards ? discarded_result : target.name;
+        result_type_ = target.type;
+        value(expression, use_store);
         return;
     }
-    finish(value(expression, discards ? use_pass : use_give), expression, target);
+    finish(value(expression, discards ? use_pass : use_store), expression, target);
 }
 
 bool Body::into_converted(Convert& made, Target const& target)

@@ -9,8 +9,8 @@
 #include "lowering/spelling/names.hpp"
 #include "lowering/values/computation.hpp"
 #include "lowering/values/effects.hpp"
-#include "lowering/values/mentions.hpp"
-#include "lowering/values/number_facts.hpp"
+#include "lowering/values/integer_facts.hpp"
+#include "lowering/values/local_usage.hpp"
 #include "semantics/analyse/accesses.hpp"
 
 #include <map>
@@ -31,7 +31,7 @@ struct FunctionShape {
     semantics::Actor const* actor = nullptr; // whose member function it is
     std::optional<std::int64_t> reductions = std::nullopt; // @reductions
     bool counts_calls = false;                             // each call may end the turn
-    bool gives_task = false; // no coroutine, but its caller awaits: `return {}`
+    bool returns_task = false; // no coroutine, but its caller awaits: `return {}`
 };
 
 /// How a value will be used.
@@ -42,7 +42,7 @@ struct Use {
 inline constexpr Use use_read{true, false};  // looked at, type not known from the place
 inline constexpr Use use_pass{false, false}; // looked at, type known
 inline constexpr Use use_take{true, true};   // kept, type not known
-inline constexpr Use use_give{false, true};  // kept, type known
+inline constexpr Use use_store{false, true}; // kept, type known
 
 /// Where the value of an expression goes.
 struct Target {
@@ -62,9 +62,12 @@ public:
     /// The C++ expression for a local; `owned` if its content may be moved out.
     void bind(semantics::Local const* local, cpp::Expr spelled, bool owned = false);
     /// The whole body, ending in a return where one is due. Comments in it are carried over.
-    std::vector<cpp::Stmt> lower(semantics::Expr& body) { return lower(body, mentions_in(body)); }
+    std::vector<cpp::Stmt> lower(semantics::Expr& body)
+    {
+        return lower(body, local_usage_in(body));
+    }
     /// The same, by somebody who had to know already what it speaks of.
-    std::vector<cpp::Stmt> lower(semantics::Expr& body, Mentions mentions);
+    std::vector<cpp::Stmt> lower(semantics::Expr& body, LocalUsage usage);
     /// An initialiser: the statements it needs go to `before`.
     cpp::Expr lower_value(semantics::Expr& value, std::vector<cpp::Stmt>& before);
     /// The same for an argument of a template, whose own type must be right.
@@ -72,8 +75,8 @@ public:
     /// A guard over bindings that are spelled as paths; it does not leave the function.
     cpp::Expr lower_guard(semantics::Expr& value);
     /// One that may leave the function, as statements around what it lets through.
-    std::vector<cpp::Stmt> lower_leaving_guard(semantics::Expr& value,
-                                               std::vector<cpp::Stmt> passed);
+    std::vector<cpp::Stmt> lower_guard_with_jump(semantics::Expr& value,
+                                                 std::vector<cpp::Stmt> passed);
 
     /// The operand of `return`: a local is moved out by `return` itself.
     static cpp::Expr returned(cpp::Expr value);
@@ -115,7 +118,7 @@ private:
         return made;
     }
     /// The same, but what waits for the next statement keeps waiting.
-    template <class Make> Stmts apart(Make const& make, source::Span span = {})
+    template <class Make> Stmts collected_separately(Make const& make, source::Span span = {})
     {
         Pending outer = std::exchange(pending_, {span, {}});
         Stmts made = collected(make);
@@ -125,7 +128,7 @@ private:
     /// The inside of a C++ block.
     template <class Make> Stmts block_of(Make const& make)
     {
-        return apart([&] {
+        return collected_separately([&] {
             names_.open();
             make();
             names_.close();
@@ -134,7 +137,7 @@ private:
     /// Adds them as they are.
     void add_all(Stmts statements);
     std::string temporary(std::string_view hint, semantics::TypeRef type, cpp::Expr value);
-    std::string held_as(std::string name, semantics::TypeRef type, cpp::Expr value);
+    std::string declare_temporary(std::string name, semantics::TypeRef type, cpp::Expr value);
     std::string_view result_keyword() const { return shape_.coroutine ? "co_return" : "return"; }
     static cpp::Stmt declaration(std::string type, std::string name, cpp::Expr value);
     void finish(cpp::Expr value, semantics::Expr const& from, Target const& target);
@@ -149,7 +152,7 @@ private:
     bool is_simple(semantics::Expr& expression) const;
 
     void begin_turn(semantics::Expr& body);
-    cpp::Stmt give_way() const;
+    cpp::Stmt await_turn() const;
 
     // value.cpp
     cpp::Expr value(semantics::Expr& expression, Use use = use_read);
@@ -194,17 +197,17 @@ private:
     };
     /// How C++ orders the operands by itself.
     enum class Order : unsigned char { unspecified, left_to_right };
-    void say_function_types(semantics::Call const& call, semantics::TypeKind wanted,
-                            std::vector<cpp::Expr>& parts) const;
+    void annotate_function_types(semantics::Call const& call, semantics::TypeKind wanted,
+                                 std::vector<cpp::Expr>& parts) const;
     std::vector<cpp::Expr> in_written_order(semantics::Call& call);
     cpp::Expr literal_of(std::string type, std::span<semantics::Expr* const> elements, Order order);
-    struct Wanted {
+    struct ResultVariable {
         std::string name;
         std::string type;
         std::string task; // what the task is called; empty: chosen when it is declared
     };
-    Wanted take_wanted();
-    void name_task(semantics::Call const& call, Wanted& wanted);
+    ResultVariable take_result_variable();
+    void name_task(semantics::Call const& call, ResultVariable& wanted);
     cpp::Expr call(semantics::Expr& expression);
     std::string trait_method(semantics::Call const& call) const;
     std::string foreign_name(semantics::Function const& function,
@@ -221,7 +224,7 @@ private:
     std::string type_arguments(std::span<semantics::TypeRef const> arguments) const;
     /// Declares the awaitable, awaits it and names the result.
     cpp::Expr awaited(cpp::Expr operand, std::string const& type, std::string_view hint,
-                      semantics::TypeRef result, Wanted const& wanted);
+                      semantics::TypeRef result, ResultVariable const& wanted);
 
     // operands.cpp
     /// An operand on its way into a C++ expression.
@@ -284,8 +287,8 @@ private:
     cpp::Expr confined(semantics::Expr const& value, cpp::Expr function) const;
     Captures captures_of(semantics::Function& closure) const;
     CapturedNames name_captures(Captures const& captures, semantics::Closure const& closure);
-    cpp::Expr waiting_closure(semantics::Closure const& written, Captures const& captures);
-    cpp::Expr recursive(semantics::Local const& itself, cpp::Expr told);
+    cpp::Expr suspending_closure(semantics::Closure const& written, Captures const& captures);
+    cpp::Expr recursive(semantics::Local const& itself, cpp::Expr self_taking);
     std::vector<cpp::Parameter> closure_parameters(semantics::Function& function, Body& inner,
                                                    bool by_value);
 
@@ -327,15 +330,15 @@ private:
     bool can_switch(semantics::Match const& match) const;
     void match_switch(semantics::Match& match, cpp::Expr const& subject, Target const& target);
     void match_chain(semantics::Match& match, cpp::Expr const& subject, Target const& target);
-    Stmts leaving_guard(semantics::MatchArm& arm, Bindings const& bindings, bool copy,
-                        Target const& target, std::string& taken);
-    static void go_on(Stmts& chain, Stmts rest, std::string const& taken);
+    Stmts guard_with_jump(semantics::MatchArm& arm, Bindings const& bindings, bool copy,
+                          Target const& target, std::string& taken);
+    static void append_remaining_arms(Stmts& chain, Stmts rest, std::string const& taken);
     Stmts arm_body(semantics::Expr& body, Bindings const& bindings, bool copy,
                    Target const& target);
     Stmts case_body(semantics::MatchArm& arm, cpp::Expr const& subject, bool copy,
                     Target const& target);
     cpp::Expr subject(semantics::Expr& expression, std::string_view hint, bool is_changed = false);
-    void declare_bindings(Bindings const& bindings, bool copy, Mentions const& used);
+    void declare_bindings(Bindings const& bindings, bool copy, LocalUsage const& used);
     bool declare_structured(semantics::CasePattern const& pattern, cpp::Expr const& payload,
                             bool copy);
 
@@ -344,7 +347,7 @@ private:
     bool statements(std::span<semantics::Stmt* const> list, semantics::Expr* value,
                     source::Span around, Target const& target);
     void statement(semantics::Stmt& statement);
-    bool is_waiting_end(semantics::Expr const& value) const;
+    bool is_reply_receiver(semantics::Expr const& value) const;
     void let(semantics::Stmt& statement);
     void let_pattern(semantics::Let& let);
     void declare_cell(semantics::Local const& local, cpp::Expr value);
@@ -364,12 +367,12 @@ private:
     /// Returns from the function, through the regions around.
     void leave();
     void leave(cpp::Expr value);
-    void note_way(Region& region, cpp::Expr way);
+    void record_exit(Region& region, cpp::Expr way);
     void go_to_end(Region& region);
     bool leave_loop(semantics::Jump const& jump);
     void open_region();
     Region close_region(Stmts inside);
-    void take_ways(Region const& region, bool ends);
+    void dispatch_exits(Region const& region, bool ends);
     bool needs_region(semantics::Stmt const& statement) const;
     void deferred_region(semantics::Defer& deferred, std::span<semantics::Stmt* const> rest,
                          semantics::Expr* last, source::Span around, Target const& target);
@@ -406,13 +409,13 @@ private:
         std::map<semantics::Local const*, cpp::Expr> copied; // with their names outside of it
         Stmts write_backs;
     };
-    bool is_cut_into_strips(semantics::Stmt& loop) const;
+    bool is_strip_mined(semantics::Stmt& loop) const;
     /// Between the operand of a loop and its body; `add_loop` ends it.
     TightLoop open_loop(semantics::Stmt& loop, std::optional<cpp::Expr> positions = {});
-    Stmts hoist(Computation const& round, bool also_to_read);
-    void keep_in_registers(semantics::Expr& part, Computation const& round, TightLoop& tight);
-    void prove_bounds(semantics::For& loop, Computation const& round, cpp::Expr const& positions,
-                      TightLoop& tight);
+    Stmts hoist(Computation const& iteration, bool also_to_read);
+    void keep_in_registers(semantics::Expr& part, Computation const& iteration, TightLoop& tight);
+    void prove_bounds(semantics::For& loop, Computation const& iteration,
+                      cpp::Expr const& positions, TightLoop& tight);
     cpp::Expr hoisted_element(semantics::Index const& element, std::string access, cpp::Expr at);
     void add_loop(cpp::Stmt made, TightLoop tight);
 
@@ -426,18 +429,18 @@ private:
     std::map<semantics::Local const*, cpp::Expr> locals_;
     std::set<semantics::Local const*> owned_;
     std::vector<semantics::Expr const*> last_uses_;
-    Mentions mentions_;
-    NumberFacts facts_;
+    LocalUsage usage_;
+    IntegerFacts facts_;
     std::string actor_object_;    // inside closures that wait: how the actor is reached
     Pending pending_;             // for the next statement added
     bool fresh_scope_ = false;    // the block lowered next has braces of its own
     bool sends_ = false;          // what is read goes into a message
     bool holds_elements_ = false; // lists that a place leads through are kept as they are
-    std::set<semantics::Local const*> waiting_ends_; // hold a `Reply[T].new()`
-    semantics::Expr const* bare_case_ = nullptr;     // a case that is sent, not stored
-    static constexpr char const* nobody = "*";
-    std::string wanted_name_; // the variable the wait that is lowered next initialises, or nobody
-    std::string wanted_type_;
+    std::set<semantics::Local const*> reply_receivers_; // hold a `Reply[T].new()`
+    semantics::Expr const* bare_case_ = nullptr;        // a case that is sent, not stored
+    static constexpr char const* discarded_result = "*";
+    std::string result_name_; // the variable the wait that is lowered next initialises, or nobody
+    std::string result_type_;
     NameSet temporaries_;                                  // names whose content nobody else reads
     std::unordered_set<semantics::Local const*> deferred_; // a `defer` uses them
     struct Loop {
@@ -476,6 +479,6 @@ bool is_indexed(semantics::TypeRef type);
 /// A variable or a part of a value, which C++ has even if its type is `void`.
 bool is_stored_value(semantics::Expr const& expression);
 /// A method of `Reply`.
-bool is_of_reply(semantics::Function const& function, std::string_view name);
+bool is_reply_method(semantics::Function const& function, std::string_view name);
 
 } // namespace janus::lowering

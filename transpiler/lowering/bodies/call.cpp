@@ -1,7 +1,7 @@
 #include "lowering/bodies/body.hpp"
 
 #include "lowering/values/effects.hpp"
-#include "lowering/values/mentions.hpp"
+#include "lowering/values/local_usage.hpp"
 #include "lowering/values/written_order.hpp"
 #include "semantics/program/substitute.hpp"
 
@@ -11,13 +11,13 @@ namespace janus::lowering {
 
 using namespace semantics;
 
-Body::Wanted Body::take_wanted()
+Body::ResultVariable Body::take_result_variable()
 {
-    return {std::exchange(wanted_name_, {}), std::exchange(wanted_type_, {}), {}};
+    return {std::exchange(result_name_, {}), std::exchange(result_type_, {}), {}};
 }
 
 cpp::Expr Body::awaited(cpp::Expr operand, std::string const& type, std::string_view hint,
-                        TypeRef result, Wanted const& wanted)
+                        TypeRef result, ResultVariable const& wanted)
 {
     std::string const name = wanted.task.empty() ? names_.make(hint) : wanted.task;
     add(cpp::declare(type, name, std::move(operand)));
@@ -26,7 +26,7 @@ cpp::Expr Body::awaited(cpp::Expr operand, std::string const& type, std::string_
         add(cpp::expression(await));
         return cpp::name("");
     }
-    if (wanted.name == nobody) {
+    if (wanted.name == discarded_result) {
         add(cpp::expression(cpp::call("static_cast<void>", {await})));
         return cpp::name("");
     }
@@ -39,7 +39,7 @@ cpp::Expr Body::awaited(cpp::Expr operand, std::string const& type, std::string_
 
 /// The code of a closure that waits stands inside the task it is given to, so it must not use the
 /// name of that task.
-void Body::name_task(Call const& call, Wanted& wanted)
+void Body::name_task(Call const& call, ResultVariable& wanted)
 {
     auto const waits_inside = [](Expr const* argument) {
         return argument->kind == ExprKind::closure && as<Closure>(*argument).function->suspends;
@@ -120,7 +120,7 @@ cpp::Expr Body::call(Expr& expression)
         return cpp::call(module_.spell(made.type), {call_builtin(expression)});
     if (runtime && function.kind != FunctionKind::closure)
         return call_builtin(expression);
-    Wanted wanted = take_wanted();
+    ResultVariable wanted = take_result_variable();
     name_task(made, wanted);
     cpp::Expr callee;
     if (function.kind == FunctionKind::actor_method) {
@@ -148,8 +148,8 @@ cpp::Expr Body::call(Expr& expression)
 
 /// Functions given to parameters of this kind, as what they are in Janus: C++ gives each lambda a
 /// type of its own.
-void Body::say_function_types(Call const& call, TypeKind wanted,
-                              std::vector<cpp::Expr>& parts) const
+void Body::annotate_function_types(Call const& call, TypeKind wanted,
+                                   std::vector<cpp::Expr>& parts) const
 {
     for (std::size_t i = 0; i < parts.size() && i < call.function->parameters.size(); ++i) {
         Expr const& argument = *call.arguments[i];
@@ -181,7 +181,7 @@ std::vector<cpp::Expr> Body::in_written_order(Call& call)
         auto parts = operands(wanted, Order::unspecified, &call);
         // Among overloads C++ prefers a template for any type.
         if (module_.names.is_overloaded(call.function))
-            say_function_types(call, TypeKind::function, parts);
+            annotate_function_types(call, TypeKind::function, parts);
         return parts;
     }
     auto const order = written_order(call.arguments, call.span);
@@ -224,7 +224,7 @@ TypeRef Body::function_result(Call const& call) const
 }
 
 /// Methods that slices have themselves; for the rest they are copied.
-static bool of_slice(Function const& function)
+static bool is_slice_method(Function const& function)
 {
     return function.mutates_self || function.name == "len" || function.name == "is_empty";
 }
@@ -251,7 +251,7 @@ cpp::Expr Body::static_builtin(Call const& made, std::string const& name,
     return cpp::call(type + "::" + name, std::move(arguments));
 }
 
-bool is_of_reply(Function const& function, std::string_view name)
+bool is_reply_method(Function const& function, std::string_view name)
 {
     return function.kind == FunctionKind::builtin && function.name == name && function.owner &&
            function.owner->kind == TypeKind::structure &&
@@ -262,9 +262,9 @@ cpp::Expr Body::call_builtin(Expr& expression)
 {
     auto& made = as<Call>(expression);
     Function& function = *made.function;
-    if (is_of_reply(function, "send"))
+    if (is_reply_method(function, "send"))
         return send_reply(made);
-    Wanted wanted = take_wanted();
+    ResultVariable wanted = take_result_variable();
     name_task(made, wanted);
     std::string const name = foreign_name(function, made.type_arguments);
     bool const declared = function.owner || (!function.module && function.cpp_name != "janus::min");
@@ -277,7 +277,7 @@ cpp::Expr Body::call_builtin(Expr& expression)
         wanted_operands.push_back({made.arguments[i], use, receiver, changed});
     }
     auto parts = operands(wanted_operands, Order::unspecified, &made);
-    say_function_types(made, TypeKind::parameter, parts); // of what `fold` begins with
+    annotate_function_types(made, TypeKind::parameter, parts); // of what `fold` begins with
     spread_functions(made, parts);
     if (made.in_parallel)
         parts.push_back(cpp::name("janus::Handling::in_parallel"));
@@ -299,7 +299,7 @@ cpp::Expr Body::call_builtin(Expr& expression)
     if (function.is_static)
         return static_builtin(made, name, std::move(parts));
     cpp::Expr receiver = parts[0];
-    if (made.arguments[0]->type->kind == TypeKind::slice && !of_slice(function))
+    if (made.arguments[0]->type->kind == TypeKind::slice && !is_slice_method(function))
         receiver = cpp::method(std::move(receiver), "list", {});
     parts.erase(parts.begin());
     bool const waits_for_reply = function.suspends && name == "wait" && parts.size() == 1;
@@ -329,12 +329,12 @@ cpp::Expr Body::blocking_call(std::string const& function, std::vector<cpp::Expr
 cpp::Expr Body::call_value(Expr& expression)
 {
     auto& made = as<CallValue>(expression);
-    Wanted const wanted = take_wanted();
+    ResultVariable const wanted = take_result_variable();
     std::vector<Operand> list{{made.callee, use_read, true}};
     for (std::size_t i = 0; i < made.arguments.size(); ++i) {
         bool const borrowed = borrows(made.callee->type, i);
         bool const is_place = borrowed || made.arguments[i]->type->kind == TypeKind::dyn;
-        list.push_back({made.arguments[i], borrowed ? use_read : use_give, is_place, borrowed});
+        list.push_back({made.arguments[i], borrowed ? use_read : use_store, is_place, borrowed});
     }
     auto parts = operands(list, Order::unspecified, &made);
     cpp::Expr const callee = parts[0];

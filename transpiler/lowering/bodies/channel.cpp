@@ -27,7 +27,7 @@ void Body::for_channel(For& loop)
         add(cpp::if_(cpp::method(cpp::name(received), "is_error", {}), std::move(leave_loop)));
         Bindings bindings;
         test(*loop.pattern, cpp::prefix("*", cpp::name(received)), bindings);
-        declare_bindings(bindings, true, mentions_);
+        declare_bindings(bindings, true, usage_);
         add_all(loop_body(loop, *loop.body));
     });
     add(std::move(made));
@@ -41,7 +41,7 @@ std::string Body::select_operation(SelectCase& one, bool may_be_moved)
         channel = cpp::name(temporary("channel", one.channel->type, std::move(channel)));
     std::vector<cpp::Expr> content;
     if (one.value)
-        content.push_back(value(*one.value, use_give));
+        content.push_back(value(*one.value, use_store));
     std::string const name = names_.make(one.value ? "sending" : "receiving");
     add(cpp::declare(
         "auto", name,
@@ -55,7 +55,7 @@ Body::Stmts Body::select_body(SelectCase& one, std::string const& operation, Tar
     if (one.local)
         bindings.locals.emplace_back(one.local, cpp::method(cpp::name(operation), "take", {}));
     return block_of([&] {
-        declare_bindings(bindings, true, mentions_);
+        declare_bindings(bindings, true, usage_);
         fresh_scope_ = true;
         into(*one.body, target);
     });
@@ -82,7 +82,7 @@ void Body::select_inside(Select& made, Target const& target)
     std::vector<cpp::Expr> given{cpp::call("std::source_location::current", {})};
     for (SelectCase& one : made.cases) {
         auto const names_it = [&](Expr* part) {
-            return part && mentions_in(*part).uses(root_of(*one.channel));
+            return part && local_usage_in(*part).uses(root_of(*one.channel));
         };
         bool may_be_moved = names_it(made.timeout);
         for (SelectCase const& other : made.cases)

@@ -1,6 +1,6 @@
 #include "lowering/bodies/body.hpp"
 
-#include "lowering/values/mentions.hpp"
+#include "lowering/values/local_usage.hpp"
 #include "semantics/analyse/task_sharing.hpp"
 #include "semantics/program/walk.hpp"
 
@@ -74,12 +74,12 @@ bool is_own_value(Function const& function, Local const* itself)
 
 Body::Captures Body::captures_of(Function& closure) const
 {
-    Mentions const mentions = mentions_in(*closure.body);
+    LocalUsage const usage = local_usage_in(*closure.body);
     Captures captures;
-    captures.actor = mentions.actor_functions;
-    for (Local const* local : mentions.used) {
+    captures.actor = usage.actor_functions;
+    for (Local const* local : usage.used) {
         bool const own =
-            mentions.bound.contains(local) ||
+            usage.bound.contains(local) ||
             std::count(closure.parameters.begin(), closure.parameters.end(), local) != 0;
         if (own)
             continue;
@@ -100,23 +100,23 @@ Body::CapturedNames Body::name_captures(Captures const& captures, Closure const&
         if (local->function == closure.function)
             continue;
         cpp::Expr outside = spelled(*local, closure.span);
-        captured[local] =
-            outside.kind == cpp::ExprKind::name
-                ? outside.text
-                : held_as(names_.make_in_front(local->name), local->type, std::move(outside));
+        captured[local] = outside.kind == cpp::ExprKind::name
+                              ? outside.text
+                              : declare_temporary(names_.make_for_outer_scope(local->name),
+                                                  local->type, std::move(outside));
     }
     return captured;
 }
 
 std::vector<cpp::Parameter> Body::closure_parameters(Function& function, Body& inner, bool by_value)
 {
-    Mentions const mentions = mentions_in(*function.body);
+    LocalUsage const usage = local_usage_in(*function.body);
     std::vector<cpp::Parameter> parameters;
     for (Local const* parameter : function.parameters) {
         std::string const type = parameter->reference ? module_.spell(parameter->type) + "&"
                                  : by_value           ? module_.spell(parameter->type)
                                                       : module_.spell_parameter(parameter->type);
-        bool const used = mentions.uses(parameter);
+        bool const used = usage.uses(parameter);
         std::string const hint = parameter->name.empty() || parameter->name == "_"
                                      ? std::string("argument")
                                      : std::string(parameter->name);
@@ -145,7 +145,7 @@ cpp::Expr Body::closure(Expr& expression)
     Function& function = *written.function;
     Captures const captures = captures_of(function);
     if (function.suspends && (captures.actor || !captures.locals.empty()))
-        return waiting_closure(written, captures);
+        return suspending_closure(written, captures);
     CapturedNames const captured = name_captures(captures, written);
     cpp::Lambda lambda;
     names_.open();
@@ -187,14 +187,14 @@ cpp::Expr Body::closure(Expr& expression)
 }
 
 /// A function that is told itself, as a value that may be kept.
-cpp::Expr Body::recursive(Local const& itself, cpp::Expr told)
+cpp::Expr Body::recursive(Local const& itself, cpp::Expr self_taking)
 {
-    return cpp::call(module_.spell(itself.type) + "::recursive", {std::move(told)});
+    return cpp::call(module_.spell(itself.type) + "::recursive", {std::move(self_taking)});
 }
 
 /// How a closure that waits takes what it captured.
-static std::string handed_type(ModuleContext const& module, Closure const& written,
-                               Local const& local)
+static std::string capture_parameter_type(ModuleContext const& module, Closure const& written,
+                                          Local const& local)
 {
     std::string const type = module.spell(local.type);
     return local.shared_cell                          ? "std::shared_ptr<" + type + ">"
@@ -204,7 +204,7 @@ static std::string handed_type(ModuleContext const& module, Closure const& writt
 
 /// A closure that waits must not live in the lambda it captures with: its frame may outlive that
 /// object. So the lambda hands everything to a second one, which captures nothing.
-cpp::Expr Body::waiting_closure(Closure const& written, Captures const& captures)
+cpp::Expr Body::suspending_closure(Closure const& written, Captures const& captures)
 {
     Function& function = *written.function;
     CapturedNames const captured = name_captures(captures, written);
@@ -226,17 +226,18 @@ cpp::Expr Body::waiting_closure(Closure const& written, Captures const& captures
         if (local->function == &function) {
             itself = local;
             std::string const type = module_.spell(local->type);
-            std::string const told = names_.take(local->name);
+            std::string const self_taking = names_.take(local->name);
             std::string const own = names_.take(local->name);
-            outer.parameters.push_back({type + " const&", told, false});
+            outer.parameters.push_back({type + " const&", self_taking, false});
             coroutine.parameters.push_back({type, own, false});
             inner.bind(local, cpp::name(own));
-            handed.push_back(cpp::name(told));
+            handed.push_back(cpp::name(self_taking));
             continue;
         }
         outer.captures.push_back(capture_text(written, *local, captured.at(local)));
         std::string const name = names_.take(local->name);
-        coroutine.parameters.push_back({handed_type(module_, written, *local), name, false});
+        coroutine.parameters.push_back(
+            {capture_parameter_type(module_, written, *local), name, false});
         inner.bind(local, cpp::name(name));
         handed.push_back(cpp::name(captured.at(local)));
     }

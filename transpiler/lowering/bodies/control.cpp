@@ -27,7 +27,7 @@ void Body::if_(Expr& expression, Target const& target)
         condition = operands({{made.condition, use_read}}, Order::unspecified)[0];
     }
     Target const branch = valued ? declare_first(target) : target;
-    NumberFacts::Mark const mark = facts_.mark();
+    IntegerFacts::Mark const mark = facts_.mark();
     if (!made.pattern)
         facts_.learn(*made.condition, true);
     Stmts then = arm_body(*made.then, bindings, copy, branch);
@@ -155,7 +155,7 @@ cpp::Expr Body::propagate(Expr& expression, Use)
     auto& made = as<Propagate>(expression);
     std::string name;
     cpp::Expr content = attempt(*made.operand, name);
-    Stmts leaving = apart([&] {
+    Stmts leaving = collected_separately([&] {
         if (made.option)
             leave(none_result());
         else

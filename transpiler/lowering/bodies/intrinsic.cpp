@@ -96,7 +96,7 @@ cpp::Expr Body::intrinsic(Expr& expression, Use)
     case Intrinsic::cluster_run: {
         bool const idle = made.intrinsic == Intrinsic::cluster_idle;
         return awaited(cpp::call(idle ? "janus::cluster::idle" : "janus::cluster::run", {}), "auto",
-                       idle ? "idle" : "running", expression.type, take_wanted());
+                       idle ? "idle" : "running", expression.type, take_result_variable());
     }
     case Intrinsic::receive_message:
         return receive_message(expression);
@@ -105,7 +105,7 @@ cpp::Expr Body::intrinsic(Expr& expression, Use)
     case Intrinsic::unhandled:
         return cpp::call("janus::unhandled", {value(*made.arguments[0], use_read)});
     case Intrinsic::await_task: {
-        Wanted const wanted = take_wanted();
+        ResultVariable const wanted = take_result_variable();
         cpp::Expr const task =
             operands({{made.arguments[0], use_read}}, Order::unspecified, &expression)[0];
         return awaited(cpp::method(task, "join", {}), "auto", "joining", expression.type, wanted);
@@ -213,7 +213,7 @@ cpp::Expr Body::compared_assertion(IntrinsicCall& made, Binary& comparison)
     };
     held(parts[0], *comparison.left, "left");
     held(parts[1], *comparison.right, "right");
-    Stmts failure = apart(
+    Stmts failure = collected_separately(
         [&] {
             cpp::Expr text = made.arguments.size() > 1
                                  ? value(*made.arguments[1], use_pass)
@@ -232,7 +232,7 @@ cpp::Expr Body::assertion(IntrinsicCall& made)
     if (module_.tests && made.arguments[0]->kind == ExprKind::binary)
         return compared_assertion(made, as<Binary>(*made.arguments[0]));
     cpp::Expr condition = value(*made.arguments[0], use_read);
-    Stmts failure = apart(
+    Stmts failure = collected_separately(
         [&] {
             cpp::Expr text = made.arguments.size() > 1
                                  ? value(*made.arguments[1], use_pass)
@@ -248,7 +248,7 @@ cpp::Expr Body::assertion(IntrinsicCall& made)
 cpp::Expr Body::spawn(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
-    Wanted const wanted = take_wanted();
+    ResultVariable const wanted = take_result_variable();
     std::vector<Operand> arguments;
     for (Expr* argument : made.arguments)
         arguments.push_back({argument, use_take});
@@ -274,7 +274,7 @@ cpp::Expr Body::spawn(Expr& expression)
 cpp::Expr Body::receive_message(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
-    Wanted const result = take_wanted();
+    ResultVariable const result = take_result_variable();
     TypeRef const message = made.arguments.empty() ? made.type : made.type->arguments[0];
     std::string const inner = names_.make("inner");
     std::vector<cpp::Expr> time;
@@ -312,7 +312,7 @@ cpp::Expr Body::send(Expr& expression)
 cpp::Expr Body::ask(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
-    Wanted const answer = take_wanted();
+    ResultVariable const reply_value = take_result_variable();
     std::vector<Operand> wanted{{made.arguments[0], use_read}, {made.arguments[1], use_take}};
     if (made.arguments.size() > 2 && made.arguments[2])
         wanted.push_back({made.arguments[2], use_pass});
@@ -327,7 +327,7 @@ cpp::Expr Body::ask(Expr& expression)
                            as<ConstructCase>(message).case_->reply_field >= 0;
     std::string const content = has_reply ? module_.spell(expression.type->arguments[0]) : "void";
     return awaited(cpp::method(parts[0], "ask", std::move(arguments)),
-                   "janus::Asking<" + content + ">", "asking", expression.type, answer);
+                   "janus::Asking<" + content + ">", "asking", expression.type, reply_value);
 }
 
 cpp::Expr Body::log(Expr& expression)
@@ -353,7 +353,7 @@ cpp::Expr Body::log(Expr& expression)
 cpp::Expr Body::child(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
-    Wanted const wanted = take_wanted();
+    ResultVariable const wanted = take_result_variable();
     bool const starts = made.intrinsic == Intrinsic::start_child;
     if (expression.type->kind == TypeKind::supervisor_ref && !starts) {
         auto parts = operands({{made.arguments[0], use_read}, {made.arguments[1], use_pass}},
@@ -385,20 +385,21 @@ cpp::Expr Body::child(Expr& expression)
 /// `reply.send(…)`: what is sent says whether it is an answer or an error.
 cpp::Expr Body::send_reply(Call& made)
 {
-    Expr& answer = *made.arguments[1];
-    if (answer.type->kind == TypeKind::never) {
-        auto parts = operands({{made.arguments[0], use_read, true}, {&answer, use_give}},
+    Expr& reply_value = *made.arguments[1];
+    if (reply_value.type->kind == TypeKind::never) {
+        auto parts = operands({{made.arguments[0], use_read, true}, {&reply_value, use_store}},
                               Order::left_to_right);
         return cpp::method(parts[0], "send", {parts[1]});
     }
-    auto const* conversion = answer.kind == ExprKind::convert ? &as<Convert>(answer) : nullptr;
+    auto const* conversion =
+        reply_value.kind == ExprKind::convert ? &as<Convert>(reply_value) : nullptr;
     if (conversion && conversion->conversion == Conversion::ok) {
         if (is_void(conversion->operand->type)) {
             into(*conversion->operand, Target{});
             return cpp::method(value(*made.arguments[0], use_read), "send", {});
         }
         auto parts =
-            operands({{made.arguments[0], use_read, true}, {conversion->operand, use_give}},
+            operands({{made.arguments[0], use_read, true}, {conversion->operand, use_store}},
                      Order::left_to_right);
         return cpp::method(parts[0], "send", {parts[1]});
     }
@@ -412,7 +413,7 @@ cpp::Expr Body::send_reply(Call& made)
                               Order::left_to_right);
         return cpp::method(parts[0], "fail", {parts[1]});
     }
-    Expr* outcome = &answer;
+    Expr* outcome = &reply_value;
     if (conversion && conversion->conversion == Conversion::result_error)
         outcome = conversion->operand;
     std::string name;

@@ -28,7 +28,7 @@ bool Body::needs_loan(Expr const& call, Expr const& argument) const
 /// Declares the loan and returns its name.
 std::string Body::open_loan(std::string type, std::string_view hint, std::vector<cpp::Expr> parts)
 {
-    std::string const name = names_.make_in_front(hint);
+    std::string const name = names_.make_for_outer_scope(hint);
     add(declaration(type, name, cpp::construct(type, std::move(parts))));
     open_loans_.push_back(name);
     return name;

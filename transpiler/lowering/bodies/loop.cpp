@@ -93,10 +93,10 @@ void Body::begin_turn(Expr& body)
         add(std::move(turn));
     }
     if (shape_.counts_calls)
-        add(give_way());
+        add(await_turn());
 }
 
-cpp::Stmt Body::give_way() const
+cpp::Stmt Body::await_turn() const
 {
     return cpp::expression(cpp::prefix("co_await ", cpp::name(turn_)));
 }
@@ -106,8 +106,8 @@ std::vector<cpp::Stmt> Body::loop_body(Stmt& loop, Expr& body)
     loop_stack_.push_back(&loop);
     Stmts made = into_block(body, Target{});
     loop_stack_.pop_back();
-    if (may_yield(loop) && !turn_.empty() && !is_cut_into_strips(loop))
-        made.insert(made.begin(), give_way());
+    if (may_yield(loop) && !turn_.empty() && !is_strip_mined(loop))
+        made.insert(made.begin(), await_turn());
     std::string const& next = loops_[&loop].next;
     if (next.empty())
         return made;
@@ -148,7 +148,7 @@ void Body::while_(Stmt& statement)
             Stmts leave;
             leave.push_back(cpp::statement(cpp::StmtKind::break_));
             add(cpp::if_(cpp::negate(std::move(condition)), std::move(leave)));
-            declare_bindings(bindings, true, mentions_);
+            declare_bindings(bindings, true, usage_);
         }
         add_all(loop_body(statement, *made.body));
     });
@@ -159,7 +159,7 @@ void Body::while_(Stmt& statement)
     if (in_strips) {
         loop.kind = cpp::StmtKind::range_for;
         loop.type = "[[maybe_unused]] auto const";
-        loop.name = names_.make_in_front("round");
+        loop.name = names_.make_for_outer_scope("round");
         loop.value = cpp::name("janus::endless");
     }
     loop.body = std::move(body);
@@ -179,7 +179,7 @@ void Body::for_(Stmt& statement)
         return end_label(statement);
     }
     bool const counted =
-        made.iterable->kind == ExprKind::range && !is_cut_into_strips(made) && for_range(made);
+        made.iterable->kind == ExprKind::range && !is_strip_mined(made) && for_range(made);
     if (!counted)
         for_each(made);
     end_label(statement);
@@ -208,9 +208,9 @@ bool Body::for_range(For& loop)
     auto bounds = operands({{range.low, use_pass}, {range.high, use_pass}}, Order::unspecified);
     std::string const type = module_.spell(loop.pattern->type);
     cpp::Expr end = bounds[1];
-    bool const steady =
+    bool const is_invariant =
         effect_of(*range.high) == Effect::none && range.high->kind != ExprKind::call;
-    if (!steady) {
+    if (!is_invariant) {
         std::string const name = names_.make("end");
         add(cpp::declare(type + " const", name, end));
         end = cpp::name(name);
@@ -225,7 +225,7 @@ bool Body::for_range(For& loop)
     made.first.push_back(cpp::declare(type, name, bounds[0]));
     made.value = cpp::binary(range.exclusive ? "<" : "<=", cpp::name(name), end);
     made.step.push_back(cpp::prefix("++", cpp::name(name)));
-    NumberFacts::Mark const mark = facts_.mark();
+    IntegerFacts::Mark const mark = facts_.mark();
     if (local)
         facts_.learn(*local, range);
     made.body = loop_body(loop, *loop.body);
@@ -252,11 +252,11 @@ cpp::Expr Body::iterated(Expr& iterable, For& loop, bool is_viewed)
     // The list that a view stands for would not see what is written through a slice or a `let`.
     bool const is_snapshot =
         &iterable != loop.iterable && (!root_of(iterable) || is_mutable_place(iterable));
-    Accesses rounds = accesses_of(*loop.body);
-    rounds.waits = rounds.waits || loop.may_yield;
+    Accesses body_accesses = accesses_of(*loop.body);
+    body_accesses.waits = body_accesses.waits || loop.may_yield;
     bool const is_slice = iterable.type->kind == TypeKind::slice;
-    bool const changes = ((place || is_slice) && is_changed_by(rounds, iterable)) ||
-                         (place && is_snapshot && !round_of(loop));
+    bool const changes = ((place || is_slice) && is_changed_by(body_accesses, iterable)) ||
+                         (place && is_snapshot && !analyse_iteration(loop));
     cpp::Expr made = value(iterable, {true, place && changes});
     if (is_slice && changes)
         made = snapshot(iterable, std::move(made));
@@ -275,7 +275,7 @@ std::string Body::loop_variable(For& loop, std::string& type, Stmts& before)
 {
     Pattern& pattern = *loop.pattern;
     bool const small = pattern.type && is_small(pattern.type);
-    auto const used = [&](Local const* local) { return mentions_.uses(local); };
+    auto const used = [&](Local const* local) { return usage_.uses(local); };
     if (pattern.kind == PatternKind::binding && !as<BindingPattern>(pattern).inner) {
         Local const* local = as<BindingPattern>(pattern).local;
         type = (used(local) ? "" : "[[maybe_unused]] ") + module_.spell(pattern.type) +
@@ -314,20 +314,20 @@ std::string Body::loop_variable(For& loop, std::string& type, Stmts& before)
     type = "[[maybe_unused]] auto const&";
     Bindings bindings;
     test(pattern, cpp::name(item), bindings);
-    before = collected([&] { declare_bindings(bindings, false, mentions_); });
+    before = collected([&] { declare_bindings(bindings, false, usage_); });
     return item;
 }
 
 void Body::for_each(For& loop)
 {
-    cpp::Expr items = iterated(*loop.iterable, loop, is_cut_into_strips(loop));
+    cpp::Expr items = iterated(*loop.iterable, loop, is_strip_mined(loop));
     cpp::Stmt made = cpp::statement(cpp::StmtKind::range_for);
     Stmts before;
     TightLoop tight = open_loop(loop);
     made.name = loop_variable(loop, made.type, before);
     made.value = std::move(items);
     made.body = std::move(before);
-    NumberFacts::Mark const mark = facts_.mark();
+    IntegerFacts::Mark const mark = facts_.mark();
     if (loop.iterable->kind == ExprKind::range && as<RangeValue>(*loop.iterable).exclusive &&
         loop.pattern->kind == PatternKind::binding && !tight.strips.empty())
         facts_.learn(*as<BindingPattern>(*loop.pattern).local, as<RangeValue>(*loop.iterable));

@@ -108,13 +108,13 @@ std::vector<cpp::Stmt> Body::arm_body(Expr& body, Bindings const& bindings, bool
                                       Target const& target)
 {
     return block_of([&] {
-        declare_bindings(bindings, copy, mentions_in(body));
+        declare_bindings(bindings, copy, local_usage_in(body));
         fresh_scope_ = true;
         into(body, target);
     });
 }
 
-void Body::declare_bindings(Bindings const& bindings, bool copy, Mentions const& used)
+void Body::declare_bindings(Bindings const& bindings, bool copy, LocalUsage const& used)
 {
     for (auto const& [local, path] : bindings.locals) {
         if (!used.uses(local)) {
@@ -151,7 +151,7 @@ bool Body::declare_structured(CasePattern const& pattern, cpp::Expr const& paylo
         if (!element || element->kind != PatternKind::binding)
             return false;
         Local const* local = as<BindingPattern>(*element).local;
-        if (!mentions_.uses(local) || local->shared_cell || local->mutable_ || local->assigned)
+        if (!usage_.uses(local) || local->shared_cell || local->mutable_ || local->assigned)
             return false;
     }
     std::string names;
@@ -180,7 +180,7 @@ std::vector<cpp::Stmt> Body::case_body(MatchArm& arm, cpp::Expr const& subject, 
         } else if (arm.pattern->kind == PatternKind::binding) {
             test(*arm.pattern, subject, bindings);
         }
-        declare_bindings(bindings, copy, mentions_);
+        declare_bindings(bindings, copy, usage_);
         fresh_scope_ = true;
         into(*arm.body, target);
     });
@@ -231,8 +231,8 @@ void Body::match_switch(Match& match, cpp::Expr const& subject, Target const& ta
 }
 
 /// A guard that may leave the function stands as statements in front of its arm.
-std::vector<cpp::Stmt> Body::leaving_guard(MatchArm& arm, Bindings const& bindings, bool copy,
-                                           Target const& target, std::string& taken)
+std::vector<cpp::Stmt> Body::guard_with_jump(MatchArm& arm, Bindings const& bindings, bool copy,
+                                             Target const& target, std::string& taken)
 {
     if (taken.empty() && target.kind != Target::Kind::return_) {
         taken = names_.make("taken");
@@ -250,7 +250,7 @@ std::vector<cpp::Stmt> Body::leaving_guard(MatchArm& arm, Bindings const& bindin
 }
 
 /// The code after such an arm runs if the arm did not. An arm that returns needs no test.
-void Body::go_on(Stmts& chain, Stmts rest, std::string const& taken)
+void Body::append_remaining_arms(Stmts& chain, Stmts rest, std::string const& taken)
 {
     if (!taken.empty() && !rest.empty()) {
         chain.push_back(cpp::if_(cpp::negate(cpp::name(taken)), std::move(rest), {}));
@@ -281,7 +281,7 @@ void Body::match_chain(Match& match, cpp::Expr const& subject, Target const& tar
             if (!branch.passes)
                 bindings.conditions.push_back(lower_guard(*arm.guard));
         }
-        branch.body = branch.passes ? leaving_guard(arm, bindings, copy, target, taken)
+        branch.body = branch.passes ? guard_with_jump(arm, bindings, copy, target, taken)
                                     : arm_body(*arm.body, bindings, copy, target);
         branch.conditions = std::move(bindings.conditions);
         bool const last = &arm == &match.arms.back();
@@ -305,7 +305,7 @@ void Body::match_chain(Match& match, cpp::Expr const& subject, Target const& tar
             outer.push_back(cpp::if_(all_of(std::move(branch->conditions)), std::move(branch->body),
                                      branch->passes ? Stmts{} : std::move(tail)));
         if (branch->passes)
-            go_on(outer, std::move(tail), taken);
+            append_remaining_arms(outer, std::move(tail), taken);
         tail = std::move(outer);
     }
     bool const declares = std::any_of(tail.begin(), tail.end(), [](cpp::Stmt const& statement) {

@@ -98,7 +98,7 @@ Body::Lowered Body::lower_operand(Operand const& operand, Effect later, Expr con
 {
     Expr& expression = *operand.expression;
     if (is_void(expression.type) && !operand.borrows)
-        return {value(expression, use_give), Effect::none}; // `void` is a value like others here
+        return {value(expression, use_store), Effect::none}; // `void` is a value like others here
     if (operation &&
         (needs_loan(*operation, expression) || is_viewed_late(*operation, expression))) {
         save_indices(expression);
@@ -119,8 +119,8 @@ void Body::keep(Operand const& operand, Lowered& lowered)
 {
     TypeRef const type = operand.expression->type;
     // Later operands may have been spelled already.
-    cpp::Expr const held =
-        cpp::name(held_as(names_.make_in_front("value"), type, std::move(lowered.text)));
+    cpp::Expr const held = cpp::name(
+        declare_temporary(names_.make_for_outer_scope("value"), type, std::move(lowered.text)));
     lowered = {operand.use.taken && !is_small(type) ? cpp::move(held) : held};
 }
 
@@ -184,7 +184,8 @@ std::vector<cpp::Expr> Body::operands(std::vector<Operand> const& wanted, Order 
             for (std::size_t next = at + 1; next < wanted.size(); ++next)
                 later = std::max(later, effect_of(*wanted[next].expression));
         Lowered one;
-        Stmts before = apart([&] { one = lower_operand(wanted[at], later, operation); });
+        Stmts before =
+            collected_separately([&] { one = lower_operand(wanted[at], later, operation); });
         for (std::size_t earlier = 0; earlier < at && !before.empty(); ++earlier)
             if (!lowered[earlier].is_place && lowered[earlier].effect != Effect::none)
                 keep(wanted[earlier], lowered[earlier]);

@@ -226,7 +226,7 @@ cpp::Expr Body::convert_nominal(Convert& made, Use use)
     case Conversion::result_error:
         return convert_result(made);
     case Conversion::wrap_unique:
-        return cpp::construct(type, {value(operand, use_give)});
+        return cpp::construct(type, {value(operand, use_store)});
     case Conversion::one_of:
         return cpp::construct(type, {value(operand, use_take)});
     case Conversion::unwrap_unique:

@@ -67,7 +67,7 @@ std::optional<cpp::Expr> Body::pipeline(Call& last)
         source = as<Call>(*source).arguments[0];
     if (source == last.arguments[0] || !is_indexed(source->type))
         return std::nullopt;
-    take_wanted(); // not by a wait in the source
+    take_result_variable(); // not by a wait in the source
     cpp::Expr made = cpp::call("janus::fused", {value(*source)});
     std::reverse(calls.begin(), calls.end());
     for (Call* call : calls) {

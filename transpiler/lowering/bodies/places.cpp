@@ -39,13 +39,13 @@ cpp::Expr Body::place(Expr& expression, Effect later, Intent intent)
 
 cpp::Expr Body::place_of_element(Index& made, Effect later, Intent intent)
 {
-    bool const is_of_slice = made.base->type->kind == TypeKind::slice;
+    bool const is_slice_element = made.base->type->kind == TypeKind::slice;
     Effect const effect = evaluated_.contains(made.index) ? Effect::none : effect_of(*made.index);
     cpp::Expr base;
     if (!hoisted_.contains(&made))
-        base = place(*made.base, std::max(later, effect), is_of_slice ? Intent::read : intent);
+        base = place(*made.base, std::max(later, effect), is_slice_element ? Intent::read : intent);
     // A slice that a call returns must be made once, and before its index.
-    if (is_of_slice && !path_of(*made.base) && effect_of(*made.base) == Effect::any)
+    if (is_slice_element && !path_of(*made.base) && effect_of(*made.base) == Effect::any)
         base = cpp::name(temporary("part", made.base->type, std::move(base)));
     cpp::Expr at = value(*made.index, use_pass);
     if ((effect == Effect::any || order_matters(effect, later)) && !is_temporary(at))
@@ -53,7 +53,7 @@ cpp::Expr Body::place_of_element(Index& made, Effect later, Intent intent)
     bool const reads = intent == Intent::read;
     if (hoisted_.contains(&made))
         return hoisted_element(made, reads ? "at" : "own", std::move(at));
-    if (is_of_slice && !reads)
+    if (is_slice_element && !reads)
         return cpp::method(std::move(base), "change", {std::move(at)});
     return element(made, std::move(base), std::move(at), reads && !is_constant(*made.base));
 }

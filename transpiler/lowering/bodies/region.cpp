@@ -12,13 +12,13 @@ using namespace semantics;
 
 void Body::leave()
 {
-    if (regions_.empty() && shape_.gives_task)
+    if (regions_.empty() && shape_.returns_task)
         return add(cpp::jump("return", cpp::construct("", {})));
     if (regions_.empty())
         return add(cpp::jump(result_keyword()));
     Region& region = regions_.back();
     region.returns = true;
-    note_way(region, cpp::name("janus::BlockExit::by_return"));
+    record_exit(region, cpp::name("janus::BlockExit::by_return"));
 }
 
 void Body::leave(cpp::Expr value)
@@ -31,7 +31,7 @@ void Body::leave(cpp::Expr value)
     go_to_end(region);
 }
 
-void Body::note_way(Region& region, cpp::Expr way)
+void Body::record_exit(Region& region, cpp::Expr way)
 {
     add(cpp::expression(cpp::method(cpp::name(region.leaving), "take_way", {std::move(way)})));
     go_to_end(region);
@@ -60,7 +60,7 @@ bool Body::leave_loop(Jump const& jump)
         ++way;
     if (way == region.jumps.size())
         region.jumps.push_back(jump);
-    note_way(region, cpp::literal(std::to_string(way + 2), cpp::Literal::number));
+    record_exit(region, cpp::literal(std::to_string(way + 2), cpp::Literal::number));
     return true;
 }
 
@@ -94,7 +94,7 @@ Body::Region Body::close_region(Stmts inside)
 }
 
 /// The work is done: goes on where the block wanted to go. `ends` if it had no end of its own.
-void Body::take_ways(Region const& region, bool ends)
+void Body::dispatch_exits(Region const& region, bool ends)
 {
     cpp::Expr const leaving = cpp::name(region.leaving);
     add(cpp::expression(cpp::method(leaving, "rethrow", {})));
@@ -160,7 +160,7 @@ void Body::deferred_region(Defer& deferred, std::span<Stmt* const> rest, Expr* l
 {
     for (Let* evaluated : deferred.evaluated)
         let(*evaluated);
-    for (Local const* used : mentions_in(*deferred.body).used) {
+    for (Local const* used : local_usage_in(*deferred.body).used) {
         if (is_numeric(used->type)) // a tight loop must not keep it to itself
             deferred_.insert(used);
     }
@@ -186,7 +186,7 @@ void Body::deferred_region(Defer& deferred, std::span<Stmt* const> rest, Expr* l
     }
     // A value at the end of the function has left it by now.
     bool const returned = last && target.kind == Target::Kind::return_;
-    take_ways(region, ends || returned);
+    dispatch_exits(region, ends || returned);
 }
 
 void Body::nursery(Expr& expression, Target const& target)
@@ -214,7 +214,7 @@ void Body::nursery(Expr& expression, Target const& target)
     std::string const outcome = names_.make("outcome");
     add(cpp::declare("janus::NurseryOutcome const", outcome,
                      cpp::prefix("co_await ", cpp::name(closing))));
-    take_ways(region, false);
+    dispatch_exits(region, false);
     finish_nursery(made, outcome, target);
 }
 
@@ -258,7 +258,7 @@ cpp::Expr Body::spawn_task(Expr& expression)
     auto& made = as<SpawnTask>(expression);
     for (Let* evaluated : made.evaluated)
         let(*evaluated);
-    cpp::Expr closure = value(*made.closure, use_give);
+    cpp::Expr closure = value(*made.closure, use_store);
     if (made.nursery)
         return cpp::method(value(*made.nursery, use_read), made.shares ? "spawn_sharing" : "spawn",
                            {std::move(closure)});

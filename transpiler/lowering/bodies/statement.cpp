@@ -34,7 +34,7 @@ bool Body::statements(std::span<Stmt* const> list, Expr* last, Span around, Targ
         if (statement.trailing.empty())
             statement.trailing = std::move(trailing);
     };
-    NumberFacts::Mark const mark = facts_.mark();
+    IntegerFacts::Mark const mark = facts_.mark();
     for (std::size_t at = 0; at < list.size(); ++at) {
         Stmt* const one = list[at];
         std::size_t const before = out_->size();
@@ -93,18 +93,18 @@ void Body::declare_cell(Local const& local, cpp::Expr value)
         cpp::call("std::make_shared<" + module_.spell(local.type) + ">", std::move(initial))));
 }
 
-bool Body::is_waiting_end(Expr const& value) const
+bool Body::is_reply_receiver(Expr const& value) const
 {
     if (value.kind == ExprKind::local)
-        return waiting_ends_.contains(as<LocalRef>(value).local);
-    return value.kind == ExprKind::call && is_of_reply(*as<Call>(value).function, "new");
+        return reply_receivers_.contains(as<LocalRef>(value).local);
+    return value.kind == ExprKind::call && is_reply_method(*as<Call>(value).function, "new");
 }
 
 void Body::let(Stmt& statement)
 {
     auto& made = as<Let>(statement);
     if (made.global) {
-        cpp::Expr first = made.value ? value(*made.value, use_give)
+        cpp::Expr first = made.value ? value(*made.value, use_store)
                                      : cpp::construct(module_.spell(made.global->type), {});
         return add(cpp::expression(
             cpp::method(global_variable(*made.global), "make", {std::move(first)})));
@@ -116,8 +116,8 @@ void Body::let(Stmt& statement)
         return made.pattern->kind == PatternKind::wildcard ? into(*made.value, Target{})
                                                            : let_pattern(made);
     Local const& local = *made.local;
-    if (made.value && is_waiting_end(*made.value))
-        waiting_ends_.insert(&local);
+    if (made.value && is_reply_receiver(*made.value))
+        reply_receivers_.insert(&local);
     if (local.reference)
         return let_reference(made);
     if (local.is_disturbed) {
@@ -128,11 +128,11 @@ void Body::let(Stmt& statement)
                         cpp::construct("janus::Reference", {route(list)})));
     }
     if (local.shared_cell) {
-        cpp::Expr initial = made.value ? value(*made.value, use_give) : cpp::name("");
+        cpp::Expr initial = made.value ? value(*made.value, use_store) : cpp::name("");
         bind(&local, cpp::name(names_.take(local.name)));
         return declare_cell(local, std::move(initial));
     }
-    bool const used = mentions_.uses(&local);
+    bool const used = usage_.uses(&local);
     std::string const hint =
         local.name.empty() || local.name == "_" ? "value" : std::string(local.name);
     std::string const name = names_.take(hint);
@@ -174,7 +174,7 @@ void Body::let_reference(Let& let)
                                cpp::construct("janus::Reference", {std::move(target)})));
     }
     bind(&local, cpp::name(name));
-    std::string const attribute = mentions_.uses(&local) ? "" : "[[maybe_unused]] ";
+    std::string const attribute = usage_.uses(&local) ? "" : "[[maybe_unused]] ";
     add(cpp::declare(attribute + module_.spell(local.type) + "&", name, std::move(target)));
 }
 
@@ -190,7 +190,7 @@ void Body::let_pattern(Let& let)
                                        text_literal("the list does not fit", false, false)})));
         add(cpp::if_(cpp::negate(all_of(bindings.conditions)), std::move(otherwise)));
     }
-    declare_bindings(bindings, true, mentions_);
+    declare_bindings(bindings, true, usage_);
 }
 
 void Body::assign(Stmt& statement)
@@ -201,7 +201,7 @@ void Body::assign(Stmt& statement)
     if (inserts) {
         auto& entry = as<Index>(*made.target);
         auto parts = operands(
-            {{entry.base, use_read, true, true}, {entry.index, use_give}, {made.value, use_give}},
+            {{entry.base, use_read, true, true}, {entry.index, use_store}, {made.value, use_store}},
             Order::unspecified);
         return add(cpp::expression(cpp::method(parts[0], "set", {parts[1], parts[2]})));
     }
@@ -211,14 +211,15 @@ void Body::assign(Stmt& statement)
     // C++ evaluates the right side first, but g++ does not if that is a struct built in braces.
     if (!is_small(made.value->type) && !is_void(made.value->type) && can_move(*made.target) &&
         disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target))) {
-        cpp::Expr result = value(*made.value, use_give);
+        cpp::Expr result = value(*made.value, use_store);
         cpp::Expr early = cpp::name(temporary("value", made.target->type, std::move(result)));
         return add(cpp::assign(target, cpp::move(std::move(early))));
     }
     // C++ would read `tree.children[0]` while it overwrites `tree`.
     if (!is_small(made.value->type) && !is_void(made.value->type) &&
         semantics::may_change(module_.program, accesses_during(made), *made.value)) {
-        cpp::Expr copy = cpp::call(module_.spell(made.value->type), {value(*made.value, use_give)});
+        cpp::Expr copy =
+            cpp::call(module_.spell(made.value->type), {value(*made.value, use_store)});
         return add(cpp::assign(target, std::move(copy)));
     }
     Target into_place;
@@ -263,7 +264,7 @@ void Body::defer(Stmt& statement)
     auto& made = as<Defer>(statement);
     for (Let* evaluated : made.evaluated)
         let(*evaluated);
-    for (Local const* used : mentions_in(*made.body).used)
+    for (Local const* used : local_usage_in(*made.body).used)
         deferred_.insert(used);
     cpp::Lambda lambda;
     lambda.captures.push_back("&");

@@ -174,7 +174,8 @@ cpp::Expr Body::composed_value(Expr& expression, Use use)
                           Order::left_to_right);
     case ExprKind::repeat: {
         auto& made = as<Repeat>(expression);
-        auto parts = operands({{made.value, use_give}, {made.count, use_pass}}, Order::unspecified);
+        auto parts =
+            operands({{made.value, use_store}, {made.count, use_pass}}, Order::unspecified);
         if (expression.type->kind == TypeKind::array)
             return cpp::call("janus::filled<" + module_.spell(expression.type) + ">", {parts[0]});
         return cpp::call(module_.spell(expression.type) + "::repeated", parts);
@@ -258,10 +259,10 @@ bool never_ends(Expr const& branch)
 /// g++ 12 initialises a variable or member wrongly from `true ? Shape{Shape::Dot{1}} : …` where it
 /// can compute the condition itself: variants without value, options that are null. Scalars,
 /// strings and what is already there are safe.
-bool survives_conditional(Expr const& branch)
+bool is_safe_in_conditional(Expr const& branch)
 {
     if (branch.kind == ExprKind::block && as<Block>(branch).value)
-        return survives_conditional(*as<Block>(branch).value);
+        return is_safe_in_conditional(*as<Block>(branch).value);
     TypeRef const type = branch.type;
     bool const text = type->kind == TypeKind::structure && type->structure->builtin &&
                       type->structure->name == "String";
@@ -280,7 +281,7 @@ std::optional<cpp::Expr> Body::simple_branching(Expr& expression, Use use)
         auto& choice = as<If>(expression);
         if (choice.pattern || !choice.otherwise || is_chain(*choice.otherwise) ||
             never_ends(*choice.then) || never_ends(*choice.otherwise) ||
-            !survives_conditional(*choice.then) || !survives_conditional(*choice.otherwise))
+            !is_safe_in_conditional(*choice.then) || !is_safe_in_conditional(*choice.otherwise))
             return std::nullopt;
         cpp::Expr then;
         cpp::Expr otherwise;
@@ -301,7 +302,7 @@ std::optional<cpp::Expr> Body::simple_branching(Expr& expression, Use use)
             expression.type->kind == TypeKind::option || !is_simple(*made.otherwise))
             return std::nullopt;
         auto parts =
-            operands({{made.operand, use_read}, {made.otherwise, use_give}}, Order::left_to_right);
+            operands({{made.operand, use_read}, {made.otherwise, use_store}}, Order::left_to_right);
         return cpp::method(parts[0], "unwrap_or", {parts[1]});
     }
     if (expression.kind == ExprKind::catch_) {
@@ -311,7 +312,7 @@ std::optional<cpp::Expr> Body::simple_branching(Expr& expression, Use use)
             effect_of(*made.handler) > Effect::reads || !is_simple(*made.handler))
             return std::nullopt;
         auto parts =
-            operands({{made.operand, use_read}, {made.handler, use_give}}, Order::left_to_right);
+            operands({{made.operand, use_read}, {made.handler, use_store}}, Order::left_to_right);
         return cpp::method(parts[0], "unwrap_or", {parts[1]});
     }
     return std::nullopt;
@@ -355,7 +356,7 @@ cpp::Expr Body::local(Expr const& expression, Use use)
     if (local.shared_cell && local.kind == LocalKind::variable)
         made = cpp::prefix("*", std::move(made));
     // Copied into a message, the waiting end of a reply becomes a sending one; elsewhere it stays.
-    if (use.taken && waiting_ends_.contains(&local))
+    if (use.taken && reply_receivers_.contains(&local))
         return sends_ ? made : cpp::method(std::move(made), "held", {});
     bool const moves = use.taken && owned_.contains(&local) && !local.shared_cell &&
                        is_last_use(expression) && !is_small(local.type);
@@ -399,7 +400,7 @@ cpp::Expr Body::literal_of(std::string type, std::span<Expr* const> elements, Or
 {
     std::vector<Operand> wanted;
     for (Expr* element : elements)
-        wanted.push_back({element, use_give});
+        wanted.push_back({element, use_store});
     return cpp::construct(std::move(type), operands(wanted, order));
 }
 
@@ -411,7 +412,7 @@ cpp::Expr Body::record(Expr& expression)
     auto const order = written_order(made.fields, expression.span);
     std::vector<Operand> wanted;
     for (std::size_t const i : order)
-        wanted.push_back({made.fields[i], fields[i].boxed ? use_take : use_give});
+        wanted.push_back({made.fields[i], fields[i].boxed ? use_take : use_store});
     bool const reordered = !std::is_sorted(order.begin(), order.end());
     auto parts = operands(wanted, reordered ? Order::unspecified : Order::left_to_right);
     std::vector<cpp::Expr> given(parts.size());
@@ -425,7 +426,7 @@ cpp::Expr Body::map(Expr& expression)
     auto& made = as<MapLiteral>(expression);
     std::vector<Operand> wanted;
     for (Expr* entry : made.entries)
-        wanted.push_back({entry, use_give});
+        wanted.push_back({entry, use_store});
     // The constructor of an entry sees references, as that of a tuple does.
     auto parts = operands(wanted, Order::unspecified);
     std::vector<cpp::Expr> pairs;
@@ -453,7 +454,7 @@ cpp::Expr Body::construct_case(Expr& expression, bool whole)
     std::vector<Operand> wanted;
     for (std::size_t const i : order) {
         if (made.fields[i])
-            wanted.push_back({made.fields[i], made.case_->fields[i].boxed ? use_take : use_give});
+            wanted.push_back({made.fields[i], made.case_->fields[i].boxed ? use_take : use_store});
     }
     bool const reordered = !std::is_sorted(order.begin(), order.end());
     bool const around =

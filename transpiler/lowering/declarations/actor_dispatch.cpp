@@ -43,7 +43,7 @@ public:
                            ? choose_case(actor_.message, names_.message, falls)
                            : choose_protocol(falls));
         if (falls)
-            nobody_takes(body);
+            add_unhandled(body);
         else if (names_.waits)
             body.push_back(nothing_to_await()); // never reached, but g++ cannot tell
         return body;
@@ -55,7 +55,7 @@ private:
         return cpp::call("janus::unhandled", {cpp::name(message)});
     }
 
-    void nobody_takes(Stmts& body) const
+    void add_unhandled(Stmts& body) const
     {
         body.push_back(cpp::expression(unhandled(names_.message)));
         if (names_.waits)
@@ -71,7 +71,7 @@ private:
         std::string const type = module_.spell(protocol_type);
         cpp::Stmt choice = cpp::statement(cpp::StmtKind::switch_);
         choice.value = cpp::call("janus::which", {cpp::name(message)});
-        cpp::SwitchCase nobody;
+        cpp::SwitchCase unmatched;
         for (Case const& one : protocol.cases) {
             std::string const label = type + "::Case::" + case_name(one, protocol);
             std::vector<LoweredArm const*> matching;
@@ -81,7 +81,7 @@ private:
                     matching.push_back(&arm);
             }
             if (matching.empty()) {
-                nobody.labels.push_back(label);
+                unmatched.labels.push_back(label);
                 continue;
             }
             cpp::SwitchCase entry;
@@ -95,10 +95,10 @@ private:
             }
             choice.cases.push_back(std::move(entry));
         }
-        if (!nobody.labels.empty()) {
-            nobody.body.push_back(cpp::statement(cpp::StmtKind::break_));
+        if (!unmatched.labels.empty()) {
+            unmatched.body.push_back(cpp::statement(cpp::StmtKind::break_));
             falls = true;
-            choice.cases.push_back(std::move(nobody));
+            choice.cases.push_back(std::move(unmatched));
         }
         return choice;
     }
@@ -131,7 +131,7 @@ private:
     FunctionShape shape_of_guards() const
     {
         FunctionShape shape{nullptr, false, true, &actor_};
-        shape.gives_task = names_.waits;
+        shape.returns_task = names_.waits;
         return shape;
     }
 
@@ -148,7 +148,7 @@ private:
             if (add_arm_call(arm, message, tester, bindings, body))
                 return body;
         }
-        nobody_takes(body);
+        add_unhandled(body);
         return body;
     }
 
@@ -268,7 +268,7 @@ private:
             arguments.push_back(cpp::move(cpp::name(names_.acknowledgement)));
         Stmts calling = call(arm, cpp::call(lowered.function, std::move(arguments)));
         if (guard_leaves)
-            calling = tester.lower_leaving_guard(*arm.guard, std::move(calling));
+            calling = tester.lower_guard_with_jump(*arm.guard, std::move(calling));
         if (bindings.conditions.empty()) {
             for (cpp::Stmt& statement : calling)
                 body.push_back(std::move(statement));

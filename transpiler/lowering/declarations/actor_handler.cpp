@@ -74,13 +74,13 @@ private:
         made.written = arm.span;
         Body body(module_, names, {nullptr, arm.suspends, true, &actor_, arm.reductions});
         bind_members(module_, actor_, body);
-        Mentions mentions = mentions_in(*arm.body);
+        LocalUsage usage = local_usage_in(*arm.body);
         if (arm.names_message)
-            add_message(*actor_.message_local, mentions, body, names, made);
+            add_message(*actor_.message_local, usage, body, names, made);
         Body::Bindings bindings;
         body.test(*arm.pattern, cpp::name("message"), bindings);
         for (auto const& [local, path] : bindings.locals)
-            add_parameter(*local, mentions, body, names, made, lowered);
+            add_parameter(*local, usage, body, names, made, lowered);
         if (arm.acknowledgement) {
             std::string const name = names.take(arm.acknowledgement->name);
             body.bind(arm.acknowledgement, cpp::name(name), true);
@@ -89,26 +89,26 @@ private:
         made.comments =
             module_.comments.take(module_.comments.gap_before(arm.span.begin), arm.span.begin);
         made.comments.push_back("// | " + module_.comments.text(arm.head) + " =>");
-        made.body = body.lower(*arm.body, std::move(mentions));
+        made.body = body.lower(*arm.body, std::move(usage));
         functions_.push_back(std::move(made));
         arms_.push_back(std::move(lowered));
     }
 
     /// The head's parameter, in an arm that names it, if only in its guard.
-    void add_message(Local const& local, Mentions const& mentions, Body& body, LocalNames& names,
+    void add_message(Local const& local, LocalUsage const& usage, Body& body, LocalNames& names,
                      cpp::Function& made)
     {
         std::string const name = names.take(local.name);
-        made.parameters.push_back({module_.spell(local.type), name, !mentions.uses(&local)});
+        made.parameters.push_back({module_.spell(local.type), name, !usage.uses(&local)});
         body.bind(&local, cpp::name(name), true);
     }
 
-    void add_parameter(Local const& local, Mentions const& mentions, Body& body, LocalNames& names,
+    void add_parameter(Local const& local, LocalUsage const& usage, Body& body, LocalNames& names,
                        cpp::Function& made, LoweredArm& lowered)
     {
         std::string const type = module_.spell(local.type);
         std::string const name = names.take(local.name);
-        made.parameters.push_back({type, name, !mentions.uses(&local)});
+        made.parameters.push_back({type, name, !usage.uses(&local)});
         lowered.parameters.push_back(&local);
         body.bind(&local, cpp::name(name), true);
         if (!local.shared_cell)
@@ -154,11 +154,11 @@ private:
         TypeRef const result = actor_.stop_code;
         Body body(module_, names, {result, waits_, true, &actor_});
         bind_members(module_, actor_, body);
-        Mentions const mentions = mentions_in(*actor_.message_body);
+        LocalUsage const usage = local_usage_in(*actor_.message_body);
         Local const& local = *actor_.message_local;
         std::string const name = names.take(local.name == "__msg" ? "message" : local.name);
         body.bind(&local, cpp::name(name), true);
-        made.parameters.push_back({made_.message + "&", name, !mentions.uses(&local)});
+        made.parameters.push_back({made_.message + "&", name, !usage.uses(&local)});
         made.body = body.lower(*actor_.message_body);
         return made;
     }
@@ -204,7 +204,7 @@ private:
             arguments.push_back(cpp::method(inbox, "acknowledgement", {}));
         cpp::Expr call = cpp::call(handles ? "handle" : "janus::unhandled", std::move(arguments));
         if (actor_.message_body) {
-            stop_if_told(std::move(call), names, body);
+            stop_on_nonzero_result(std::move(call), names, body);
         } else if (handles && waits_) {
             std::string const handled = names.make("handled");
             body.push_back(cpp::declare("janus::Task<>", handled, std::move(call)));
@@ -216,7 +216,7 @@ private:
     }
 
     /// The body of a `receive` without arms says whether to go on.
-    void stop_if_told(cpp::Expr call, LocalNames& names, Stmts& body)
+    void stop_on_nonzero_result(cpp::Expr call, LocalNames& names, Stmts& body)
     {
         std::string const code = names.make("code");
         if (waits_) {

@@ -170,12 +170,12 @@ private:
         made.result = hook.suspends ? "janus::Task<>" : "void";
         Body body(module_, names, {nullptr, hook.suspends, true, &actor_, hook.reductions});
         bind_members(module_, actor_, body);
-        Mentions const mentions = mentions_in(*hook.body);
+        LocalUsage const usage = local_usage_in(*hook.body);
         for (Local const* parameter : hook.parameters) {
             std::string const name = names.take(parameter->name);
             body.bind(parameter, cpp::name(name), true);
             made.parameters.push_back(
-                {module_.spell(parameter->type), name, !mentions.uses(parameter)});
+                {module_.spell(parameter->type), name, !usage.uses(parameter)});
         }
         made.body = body.lower(*hook.body);
         made.written = hook.declaration;

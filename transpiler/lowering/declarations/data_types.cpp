@@ -50,7 +50,7 @@ public:
     {
         cpp::DataType made = start(declared, declared.generics);
         made.kind = cpp::DataKind::structure;
-        made.compares_itself = compares_itself(declared.methods);
+        made.has_custom_equality = has_custom_equality(declared.methods);
         module_.hidden = field_names(module_, declared.fields);
         for (Field const& one : declared.fields) {
             made.fields.push_back(field(one, module_.hidden));
@@ -71,7 +71,7 @@ public:
         made.flags = declared.kind == VariantsKind::flags;
         made.message = declared.kind == VariantsKind::message;
         made.foreign = !declared.cpp_name.empty();
-        made.compares_itself = compares_itself(declared.methods);
+        made.has_custom_equality = has_custom_equality(declared.methods);
         if (made.foreign)
             made.qualified = declared.cpp_name;
         module_.hidden = names_of_cases(declared);
@@ -206,7 +206,7 @@ void lower_data_types(ModuleContext& module, std::vector<Module const*> const& t
         else
             types.unique(declared.unique);
         if (!entry.forward)
-            unit.types.back().compares_late = entry.compares_late;
+            unit.types.back().defers_equality = entry.defers_equality;
     }
     for (Module const* one : shown) {
         for (Declaration const& declared : one->declarations)

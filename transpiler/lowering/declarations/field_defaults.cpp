@@ -16,11 +16,12 @@ namespace {
 
 /// Whether C++ can read the value where the type stands: literals, and what is made of them. Only
 /// what the type holds by value is sure to be complete there.
-bool stands_alone(Expr const& value, bool held)
+bool is_self_contained(Expr const& value, bool held)
 {
     auto const all = [](std::span<Expr* const> parts, bool held_too) {
-        return std::all_of(parts.begin(), parts.end(),
-                           [held_too](Expr const* part) { return stands_alone(*part, held_too); });
+        return std::all_of(parts.begin(), parts.end(), [held_too](Expr const* part) {
+            return is_self_contained(*part, held_too);
+        });
     };
     switch (value.kind) {
     case ExprKind::integer:
@@ -35,7 +36,7 @@ bool stands_alone(Expr const& value, bool held)
         Conversion const conversion = as<Convert>(value).conversion;
         bool const plain = conversion == Conversion::some || conversion == Conversion::widen ||
                            conversion == Conversion::wrap_unique;
-        return plain && stands_alone(*as<Convert>(value).operand, held);
+        return plain && is_self_contained(*as<Convert>(value).operand, held);
     }
     case ExprKind::tuple:
         return all(as<Many>(value).elements, held);
@@ -81,7 +82,7 @@ bool needs_function(Field const& field)
 {
     if (!field.initial || field.initial->kind == ExprKind::none)
         return false;
-    return field.boxed || !(is_empty(*field.initial) || stands_alone(*field.initial, true));
+    return field.boxed || !(is_empty(*field.initial) || is_self_contained(*field.initial, true));
 }
 
 std::string function_name(ModuleContext const& module, Field const& field, NameSet const& siblings)
@@ -146,8 +147,8 @@ void lower_default(ModuleContext& module, Field const& field, NameSet const& sib
                    cpp::Field& made)
 {
     if (needs_function(field)) {
-        made.made_by = function_name(module, field, siblings);
-        made.initial = cpp::call(made.made_by, {});
+        made.default_function = function_name(module, field, siblings);
+        made.initial = cpp::call(made.default_function, {});
     } else if (field.boxed && field.initial) {
         made.initial = cpp::call(made.type + "::of_default", {});
     } else if (field.initial && !is_empty(*field.initial)) {

@@ -3,7 +3,7 @@
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
-#include "lowering/values/mentions.hpp"
+#include "lowering/values/local_usage.hpp"
 #include "semantics/environment/zero_value.hpp"
 #include "semantics/program/substitute.hpp"
 
@@ -99,7 +99,7 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
         made.owner = module.names.simple(supervisor);
         made.suffix = " const";
     }
-    Mentions mentions = mentions_in(*function.body);
+    LocalUsage usage = local_usage_in(*function.body);
     Body body(module, names,
               {function.result, function.suspends, false, actor, function.reductions,
                function.counts_calls});
@@ -113,9 +113,9 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
         std::string const type = parameter_type(module, function, *parameter);
         std::string const name = names.take(parameter->name);
         body.bind(parameter, cpp::name(name), by_value && !parameter->self && !changes);
-        made.parameters.push_back({type, name, !mentions.uses(parameter)});
+        made.parameters.push_back({type, name, !usage.uses(parameter)});
     }
-    made.body = body.lower(*function.body, std::move(mentions));
+    made.body = body.lower(*function.body, std::move(usage));
     if (function.declaration.file == module.module.file)
         made.written = source::join(function.declaration, function.body->span);
     return made;

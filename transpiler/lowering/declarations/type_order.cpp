@@ -52,7 +52,7 @@ private:
             visit(part.type, part.by_value, *entry);
             // Looking for a comparison of a box makes C++ ask, too early, whether the type around
             // it has a default value.
-            late = late || !part.by_value || needs_more(part.type, *entry);
+            late = late || !part.by_value || needs_incomplete_type(part.type, *entry);
         }
         placed_.insert(entry);
         order_.push_back({entry, nullptr, false, late});
@@ -124,14 +124,14 @@ private:
 
     /// To compare a container, C++ looks into the types of its elements: `tuple<A, B>` needs A
     /// and B then, A alone does not. A case is compared before its own type is complete.
-    bool needs_more(TypeRef type, Declaration const& owner) const
+    bool needs_incomplete_type(TypeRef type, Declaration const& owner) const
     {
         bool const looked_into = !is_container(type) && !type->arguments.empty();
         return std::any_of(type->arguments.begin(), type->arguments.end(), [&](TypeRef argument) {
             Declaration const* entry = find(argument);
             bool const open =
                 entry && !placed_.contains(entry) && (entry != &owner || owner.variants);
-            return (looked_into && open) || needs_more(argument, owner);
+            return (looked_into && open) || needs_incomplete_type(argument, owner);
         });
     }
 

@@ -13,7 +13,7 @@ struct OrderedType {
     semantics::Module const* module = nullptr; // that declares it
     bool forward = false;
     /// Where it stands, C++ cannot yet see all that a comparison of its fields needs.
-    bool compares_late = false;
+    bool defers_equality = false;
 };
 
 std::vector<OrderedType> ordered_types(std::vector<semantics::Module const*> const& modules);

@@ -280,7 +280,7 @@ std::string LocalNames::take(std::string_view name)
     return take_unless_taken_since(taken_.size(), name);
 }
 
-std::string LocalNames::make_in_front(std::string_view hint)
+std::string LocalNames::make_for_outer_scope(std::string_view hint)
 {
     return take_unless_taken_since(scopes_.back(), hint);
 }

@@ -37,7 +37,7 @@ public:
     /// A free spelling of a name the compiler makes up.
     std::string make(std::string_view hint) { return take(hint); }
     /// The same for what is declared in front of scopes that were closed already.
-    std::string make_in_front(std::string_view hint);
+    std::string make_for_outer_scope(std::string_view hint);
     bool is_taken(std::string const& name) const;
 
 private:

@@ -38,7 +38,7 @@ bool is_collection(TypeRef type)
            (is_builtin(type, {"HashMap"}) && is_basic(type->arguments[0]));
 }
 
-bool is_brief_in_library(Call const& call)
+bool is_constant_time_library_call(Call const& call)
 {
     Function const& function = *call.function;
     if (function.module)
@@ -85,9 +85,9 @@ bool computes(Expr const& node)
     }
 }
 
-class Survey final : public Visitor {
+class ComputationAnalysis final : public Visitor {
 public:
-    explicit Survey(Stmt const* loop = nullptr) : loop_(loop) {}
+    explicit ComputationAnalysis(Stmt const* loop = nullptr) : loop_(loop) {}
 
     using Visitor::visit;
 
@@ -102,7 +102,7 @@ public:
             return use(*slot, 0);
         if (slot->kind == ExprKind::repeat ||
             (slot->kind == ExprKind::binary && !is_small(as<Binary>(*slot).left->type)))
-            found_.is_brief = false;
+            found_.is_constant_time = false;
         found_.leaves = found_.leaves || (running_.empty() && leaves(*slot));
         for_each_child(*slot, *this);
     }
@@ -117,7 +117,7 @@ public:
             require(!receives(*slot) && !is_builtin(as<For>(*slot).iterable->type, {"Iter"}));
         }
         if (slot->kind == StmtKind::for_ || slot->kind == StmtKind::while_)
-            found_.is_brief = false;
+            found_.is_constant_time = false;
         require(slot->kind != StmtKind::defer);
         for_each_child(*slot, *this);
     }
@@ -134,7 +134,7 @@ public:
                                                    function.owner->kind == TypeKind::parameter);
         require(function.body && !function.suspends && !function.mutates_self && !is_virtual);
         if (running_.contains(&function))
-            found_.is_brief = false;
+            found_.is_constant_time = false;
         if (!only_computes_ || !seen_.insert(&function).second)
             return;
         for (Local* parameter : function.parameters)
@@ -201,8 +201,8 @@ private:
             return use(*call.arguments[0], 2); // neither changes nor shares it
         if (of_list && is_among(function.name, {"enumerate", "zip", "reversed", "sum"}) &&
             !is_iterator(call.arguments.back()->type))
-            found_.is_brief = false;
-        else if (!is_brief_in_library(call))
+            found_.is_constant_time = false;
+        else if (!is_constant_time_library_call(call))
             enter(function);
         else if (function.mutates_self)
             write(*call.arguments[0]);
@@ -219,23 +219,23 @@ private:
 
 } // namespace
 
-std::optional<Computation> round_of(Stmt& loop)
+std::optional<Computation> analyse_iteration(Stmt& loop)
 {
-    Survey survey(&loop);
+    ComputationAnalysis analysis(&loop);
     if (loop.kind == StmtKind::while_) {
-        for_each_child(loop, survey);
+        for_each_child(loop, analysis);
     } else {
-        survey.visit(as<For>(loop).pattern);
-        survey.visit(as<For>(loop).body);
+        analysis.visit(as<For>(loop).pattern);
+        analysis.visit(as<For>(loop).body);
     }
-    return survey.result();
+    return analysis.result();
 }
 
 bool is_pure(Function const& function)
 {
-    Survey survey;
-    survey.enter(function);
-    auto const found = survey.result();
+    ComputationAnalysis analysis;
+    analysis.enter(function);
+    auto const found = analysis.result();
     return found && std::none_of(found->variables.begin(), found->variables.end(),
                                  [](auto const& one) { return one.second.is_written; });
 }

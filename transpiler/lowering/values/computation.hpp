@@ -20,12 +20,12 @@ struct Computation {
     std::map<semantics::Local const*, Variable> variables;
     /// Its own `xs[i]` and `xs[i][j]` of lists in variables, as they are written.
     std::vector<semantics::Index const*> elements;
-    bool is_brief = true; // takes constant time
-    bool leaves = false;  // returns, or jumps to a loop around it
+    bool is_constant_time = true; // takes constant time
+    bool leaves = false;          // returns, or jumps to a loop around it
 };
 
 /// One round of the loop; none if that does more than compute.
-std::optional<Computation> round_of(semantics::Stmt& loop);
+std::optional<Computation> analyse_iteration(semantics::Stmt& loop);
 
 /// It only computes, and changes nothing but its own variables. It may panic.
 bool is_pure(semantics::Function const& function);

@@ -76,7 +76,7 @@ std::vector<cpp::Function> lower_operations(ModuleContext& module, Impl const& i
     return all;
 }
 
-bool compares_itself(std::vector<Function*> const& methods)
+bool has_custom_equality(std::vector<Function*> const& methods)
 {
     return std::any_of(methods.begin(), methods.end(), [](Function const* method) {
         return method->implements && is_built_in(*method->implements) && method->name == "eq";

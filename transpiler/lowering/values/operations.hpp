@@ -12,6 +12,6 @@ namespace janus::lowering {
 std::vector<cpp::Function> lower_operations(ModuleContext& module, semantics::Impl const& impl);
 
 /// Whether one of a type's methods says when two of its values are equal.
-bool compares_itself(std::vector<semantics::Function*> const& methods);
+bool has_custom_equality(std::vector<semantics::Function*> const& methods);
 
 } // namespace janus::lowering

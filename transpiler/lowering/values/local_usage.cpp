@@ -1,4 +1,4 @@
-#include "lowering/values/mentions.hpp"
+#include "lowering/values/local_usage.hpp"
 
 #include "semantics/program/walk.hpp"
 
@@ -9,7 +9,7 @@ namespace {
 
 using namespace semantics;
 
-class MentionCollector final : public Visitor {
+class LocalUsageCollector final : public Visitor {
 public:
     using Visitor::visit;
 
@@ -34,7 +34,7 @@ public:
 
     void bind(Local& local) override { found.bound.insert(&local); }
 
-    Mentions found;
+    LocalUsage found;
 
 private:
     void use(Local const* local)
@@ -46,14 +46,14 @@ private:
 
 } // namespace
 
-bool Mentions::uses(Local const* local) const
+bool LocalUsage::uses(Local const* local) const
 {
     return std::find(used.begin(), used.end(), local) != used.end();
 }
 
-Mentions mentions_in(Expr& body)
+LocalUsage local_usage_in(Expr& body)
 {
-    MentionCollector collector;
+    LocalUsageCollector collector;
     Expr* root = &body;
     collector.visit(root);
     return std::move(collector.found);

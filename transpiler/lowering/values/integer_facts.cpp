@@ -1,4 +1,4 @@
-#include "lowering/values/number_facts.hpp"
+#include "lowering/values/integer_facts.hpp"
 
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
@@ -14,7 +14,7 @@ using namespace semantics;
 namespace {
 
 /// Literals beyond this are not looked at, so that sums of them stay small.
-constexpr std::int64_t largest_literal = (std::int64_t{1} << 31) - 2;
+constexpr std::int64_t max_literal = (std::int64_t{1} << 31) - 2;
 
 /// A number that never changes, of a type C++ does not compute in a wider one.
 Local const* constant(Expr const& expression)
@@ -22,10 +22,11 @@ Local const* constant(Expr const& expression)
     if (expression.kind != ExprKind::local)
         return nullptr;
     Local const* local = as<LocalRef>(expression).local;
-    bool const steady = !local->mutable_ && !local->assigned && !local->shared_cell &&
-                        !local->self && !local->reference &&
-                        (local->kind == LocalKind::variable || local->kind == LocalKind::parameter);
-    return steady && is_integer(local->type) && integer_bits(local->type) >= 32 &&
+    bool const is_invariant =
+        !local->mutable_ && !local->assigned && !local->shared_cell && !local->self &&
+        !local->reference &&
+        (local->kind == LocalKind::variable || local->kind == LocalKind::parameter);
+    return is_invariant && is_integer(local->type) && integer_bits(local->type) >= 32 &&
                    integer_bits(local->type) <= 64
                ? local
                : nullptr;
@@ -36,7 +37,7 @@ std::optional<std::int64_t> literal(Expr const& expression)
     if (expression.kind != ExprKind::integer)
         return std::nullopt;
     auto const& made = as<Integer>(expression);
-    if (made.high != 0 || made.low > static_cast<std::uint64_t>(largest_literal))
+    if (made.high != 0 || made.low > static_cast<std::uint64_t>(max_literal))
         return std::nullopt;
     return static_cast<std::int64_t>(made.low);
 }
@@ -127,7 +128,7 @@ private:
 
 } // namespace
 
-void NumberFacts::learn_counters(Expr& body)
+void IntegerFacts::learn_counters(Expr& body)
 {
     CounterFinder finder;
     Expr* root = &body;
@@ -135,19 +136,19 @@ void NumberFacts::learn_counters(Expr& body)
     counters_ = finder.found();
 }
 
-bool NumberFacts::is_counter(Expr const& expression) const
+bool IntegerFacts::is_counter(Expr const& expression) const
 {
     Local const* const local = variable(expression);
     return local && counters_.contains(local);
 }
 
-bool NumberFacts::counts(Assign const& assignment) const
+bool IntegerFacts::counts(Assign const& assignment) const
 {
     return assignment.compound && is_counter(*assignment.target) &&
            adds_one(assignment, variable(*assignment.target));
 }
 
-void NumberFacts::learn(Expr const& condition, bool holds)
+void IntegerFacts::learn(Expr const& condition, bool holds)
 {
     if (condition.kind == ExprKind::unary && as<Unary>(condition).op == UnaryOp::not_)
         return learn(*as<Unary>(condition).operand, !holds);
@@ -159,7 +160,7 @@ void NumberFacts::learn(Expr const& condition, bool holds)
         learn_order(as<Binary>(condition), holds);
 }
 
-void NumberFacts::learn_order(Binary const& test, bool holds)
+void IntegerFacts::learn_order(Binary const& test, bool holds)
 {
     Local const* local = constant(*test.left);
     if (!local || test.op < BinaryOp::less || test.op > BinaryOp::greater_equal)
@@ -178,7 +179,7 @@ void NumberFacts::learn_order(Binary const& test, bool holds)
     facts_.push_back(fact);
 }
 
-void NumberFacts::learn(Local const& counter, RangeValue const& range)
+void IntegerFacts::learn(Local const& counter, RangeValue const& range)
 {
     Fact fact;
     fact.local = &counter;
@@ -188,7 +189,7 @@ void NumberFacts::learn(Local const& counter, RangeValue const& range)
     facts_.push_back(fact);
 }
 
-void NumberFacts::learn(Stmt const& statement)
+void IntegerFacts::learn(Stmt const& statement)
 {
     if (statement.kind == StmtKind::let) {
         if (Expr const* value = as<Let>(statement).value)
@@ -205,7 +206,7 @@ void NumberFacts::learn(Stmt const& statement)
 }
 
 /// `n * n` in what is evaluated in any case.
-void NumberFacts::learn_products(Expr const& expression)
+void IntegerFacts::learn_products(Expr const& expression)
 {
     switch (expression.kind) {
     case ExprKind::repeat:
@@ -231,7 +232,7 @@ void NumberFacts::learn_products(Expr const& expression)
     }
 }
 
-std::optional<std::int64_t> NumberFacts::low(Expr const& expression) const
+std::optional<std::int64_t> IntegerFacts::low(Expr const& expression) const
 {
     if (auto const value = literal(expression))
         return value;
@@ -244,7 +245,7 @@ std::optional<std::int64_t> NumberFacts::low(Expr const& expression) const
     return known;
 }
 
-bool NumberFacts::counts_below(Expr const& number, Local const* bound) const
+bool IntegerFacts::counts_below(Expr const& number, Local const* bound) const
 {
     Local const* local = constant(number);
     auto const least = low(number);
@@ -255,7 +256,7 @@ bool NumberFacts::counts_below(Expr const& number, Local const* bound) const
 }
 
 /// `x * n` (or `n * x`) where 0 <= x < n and `n * n` fits; then `side` is n.
-bool NumberFacts::is_product(Expr const& expression, Local const*& side) const
+bool IntegerFacts::is_product(Expr const& expression, Local const*& side) const
 {
     if (expression.kind != ExprKind::binary)
         return false;
@@ -274,7 +275,7 @@ bool NumberFacts::is_product(Expr const& expression, Local const*& side) const
     return false;
 }
 
-bool NumberFacts::exact(Binary const& operation) const
+bool IntegerFacts::exact(Binary const& operation) const
 {
     Local const* local = constant(*operation.left);
     auto const amount = literal(*operation.right);

@@ -8,7 +8,7 @@
 
 namespace janus::lowering {
 
-struct Mentions {
+struct LocalUsage {
     std::vector<semantics::Local const*> used;         // in order of first mention
     std::unordered_set<semantics::Local const*> bound; // that begin in the body
     bool actor_functions = false;                      // or its cache
@@ -16,6 +16,6 @@ struct Mentions {
     bool uses(semantics::Local const* local) const;
 };
 
-Mentions mentions_in(semantics::Expr& body);
+LocalUsage local_usage_in(semantics::Expr& body);
 
 } // namespace janus::lowering

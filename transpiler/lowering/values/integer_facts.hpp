@@ -14,7 +14,7 @@
 
 namespace janus::lowering {
 
-class NumberFacts {
+class IntegerFacts {
 public:
     using Mark = std::size_t;
     Mark mark() const { return facts_.size(); }
