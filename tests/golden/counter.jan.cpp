@@ -6,12 +6,8 @@
 
 namespace counter {
 
-// The protocol of a counter.
-// message CounterMsg
-
 // Counts.
 // actor Counter
-
 janus::Behaviour Counter::run(janus::Mailbox<CounterMsg>& inbox)
 {
     for (;;) {
@@ -50,14 +46,14 @@ janus::Task<> main_()
     janus::ActorRef<CounterMsg> c = janus::spawn<Counter>();
     c.send(CounterMsg::increment{});
     c.send(CounterMsg::increment{});
-    janus::Asking<std::int64_t> asking = c.ask(CounterMsg::get{});
-    janus::Result<std::int64_t> answer = co_await asking;
-    if (answer.is_error()) {
-        janus::AskError const& e = answer.error();
+    janus::Asking<std::int64_t> get_request = c.ask(CounterMsg::get{});
+    janus::Result<std::int64_t> get_reply = co_await get_request;
+    if (get_reply.is_error()) {
+        janus::AskError const& e = get_reply.error();
         janus::println("failed: ", e);
         co_return;
     }
-    std::int64_t const n = *answer;
+    std::int64_t const n = *get_reply;
     janus::println("count is {n}");
     janus::println("count is ", n);
 }

@@ -5,6 +5,7 @@
 
 namespace counter {
 
+// The protocol of a counter.
 struct CounterMsg {
     struct increment {
         friend bool operator==(increment const&, increment const&) = default;

@@ -7,8 +7,6 @@
 
 namespace language {
 
-// struct Sq
-
 std::int32_t area(Sq const& self)
 {
     return janus::multiply(self.side, self.side);
@@ -18,8 +16,6 @@ std::int32_t twice(Sq const& self)
 {
     return janus::multiply(area(self), 2);
 }
-
-// struct Rc
 
 std::int32_t area(Rc const& self)
 {
@@ -31,8 +27,6 @@ std::int32_t twice([[maybe_unused]] Rc const& self)
     return 1;
 }
 
-// struct Node
-
 std::int64_t depth(Node const& n)
 {
     std::int64_t most = 0;
@@ -43,14 +37,10 @@ std::int64_t depth(Node const& n)
     return janus::add(most, 1);
 }
 
-// struct Stack
-
 janus::List<janus::String> names_initial()
 {
     return janus::List<janus::String>{"a", "b"};
 }
-
-// error E
 
 janus::Result<std::int64_t, E> risky(std::int64_t n)
 {
@@ -65,11 +55,11 @@ janus::Result<std::int64_t, E> risky(std::int64_t n)
 
 janus::Result<std::int64_t, janus::Error> open(std::int64_t n)
 {
-    janus::Result<std::int64_t, E> attempt = risky(n);
-    if (attempt.is_error()) {
-        return std::move(attempt).failure();
+    janus::Result<std::int64_t, E> risky_result = risky(n);
+    if (risky_result.is_error()) {
+        return std::move(risky_result).failure();
     }
-    std::int64_t const v = *attempt;
+    std::int64_t const v = *risky_result;
     if (v == 7) {
         return janus::Error{"TooOdd"};
     }
@@ -93,12 +83,7 @@ janus::Function<std::int64_t()> maker(std::int64_t start)
     });
 }
 
-// message M
-
-// struct fields_t
-
 // actor Act
-
 janus::Behaviour Act::run(janus::Mailbox<M>& inbox)
 {
     for (;;) {
@@ -136,11 +121,11 @@ void Act::on_Go(std::int64_t n, janus::Reply<std::int64_t> reply)
     janus::List<std::int64_t>{1, 2, 3}.each([this, n = n](std::int64_t i) {
         total = janus::add(total, janus::multiply(i, n));
     });
-    janus::Result<std::int64_t, E> attempt = risky(n);
-    if (attempt.is_error()) {
-        throw janus::EscapedError{janus::Error{attempt.error()}};
+    janus::Result<std::int64_t, E> risky_result = risky(n);
+    if (risky_result.is_error()) {
+        throw janus::EscapedError{janus::Error{risky_result.error()}};
     }
-    std::int64_t const v = *attempt;
+    std::int64_t const v = *risky_result;
     reply.send(add(v));
 }
 
@@ -195,8 +180,8 @@ std::int64_t grid()
     for (std::int64_t i = 0; i < 3; ++i) {
         {
             janus::Hoisted cells_i{cells, i};
-            bool const proved = cells_i.has_all(janus::range_until<std::int64_t>(0, 3));
-            janus::versioned(proved, [&](bool in_bounds) {
+            bool const all_in_bounds = cells_i.has_all(janus::range_until<std::int64_t>(0, 3));
+            janus::versioned(all_in_bounds, [&](bool in_bounds) {
                 JANUS_UNROLLED
                 for (std::int64_t j = 0; j < 3; ++j) {
                     cells_i.own(j, in_bounds) = janus::multiply(i, j);
@@ -253,22 +238,22 @@ janus::Task<> main_()
     put<std::int64_t>(s, std::int64_t{5});
     janus::Option<std::int64_t> value_4 = top<std::int64_t>(s);
     janus::println(value_4, s);
-    janus::Result<std::int64_t, janus::Error> attempt = open(7);
+    janus::Result<std::int64_t, janus::Error> open_result = open(7);
     std::int64_t value_5{};
-    if (attempt.is_ok()) {
-        value_5 = *attempt;
+    if (open_result.is_ok()) {
+        value_5 = *open_result;
     } else {
-        janus::Error const& e = attempt.error();
+        janus::Error const& e = open_result.error();
         janus::println("open: ", e);
         value_5 = -1;
     }
     janus::println(value_5);
-    janus::Result<std::int64_t, janus::Error> attempt_2 = open(-1);
+    janus::Result<std::int64_t, janus::Error> open_result_2 = open(-1);
     std::int64_t value_6{};
-    if (attempt_2.is_ok()) {
-        value_6 = *attempt_2;
+    if (open_result_2.is_ok()) {
+        value_6 = *open_result_2;
     } else {
-        janus::Error const& e = attempt_2.error();
+        janus::Error const& e = open_result_2.error();
         janus::println("open: ", e);
         value_6 = -1;
     }
@@ -279,13 +264,13 @@ janus::Task<> main_()
     std::int64_t value_8 = next();
     janus::println(value_8, next());
     janus::ActorRef<M> a = janus::spawn<Act>(std::int64_t{1});
-    janus::Asking<std::int64_t> asking = a.ask(M::Go{2, {}});
-    janus::Result<std::int64_t> answer = co_await asking;
-    janus::println(answer);
+    janus::Asking<std::int64_t> go_request = a.ask(M::Go{2, {}});
+    janus::Result<std::int64_t> go_reply = co_await go_request;
+    janus::println(go_reply);
     a.send(M::Calc{fields_t{4, "c"}});
-    janus::Asking<std::int64_t> asking_2 = a.ask(M::Go{20, {}});
-    janus::Result<std::int64_t> answer_2 = co_await asking_2;
-    janus::println(answer_2);
+    janus::Asking<std::int64_t> go_request_2 = a.ask(M::Go{20, {}});
+    janus::Result<std::int64_t> go_reply_2 = co_await go_request_2;
+    janus::println(go_reply_2);
     janus::String value_9 =
         classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{0, janus::none});
     janus::String value_10 =

@@ -244,13 +244,13 @@ template <class Subtrait> struct janus::Impl<language::Area, janus::Dyn<Subtrait
 };
 
 template <> struct janus::Impl<language::Area, language::Sq> {
-    static constexpr std::int32_t (*area)(language::Sq const&) = &language::area;
-    static constexpr std::int32_t (*twice)(language::Sq const&) = &language::twice;
+    static inline std::int32_t (*const area)(language::Sq const&) = &language::area;
+    static inline std::int32_t (*const twice)(language::Sq const&) = &language::twice;
 };
 
 template <> struct janus::Impl<language::Area, language::Rc> {
-    static constexpr std::int32_t (*area)(language::Rc const&) = &language::area;
-    static constexpr std::int32_t (*twice)(language::Rc const&) = &language::twice;
+    static inline std::int32_t (*const area)(language::Rc const&) = &language::area;
+    static inline std::int32_t (*const twice)(language::Rc const&) = &language::twice;
 };
 
 namespace language {

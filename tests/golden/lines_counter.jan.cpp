@@ -6,12 +6,8 @@
 
 namespace lines_counter {
 
-// The protocol of a counter.
-// message CounterMsg
-
 // Counts.
 // actor Counter
-
 janus::Behaviour Counter::run(janus::Mailbox<CounterMsg>& inbox)
 {
     for (;;) {
@@ -40,7 +36,7 @@ void Counter::on_increment()
 {
     count = janus::add(count, 1);  // checked
 }
-#line 44 "lines_counter.jan.cpp"
+#line 40 "lines_counter.jan.cpp"
 
 // | CounterMsg.get(reply) =>
 #line 13 "lines_counter.jan"
@@ -49,7 +45,7 @@ void Counter::on_get(janus::Reply<std::int64_t> reply)
 {
     reply.send(count);
 }
-#line 53 "lines_counter.jan.cpp"
+#line 49 "lines_counter.jan.cpp"
 
 #line 18 "lines_counter.jan"
 janus::Task<> main_()
@@ -58,23 +54,23 @@ janus::Task<> main_()
     janus::ActorRef<CounterMsg> c = janus::spawn<Counter>();
     c.send(CounterMsg::increment{});
     c.send(CounterMsg::increment{});
-    janus::Asking<std::int64_t> asking = c.ask(CounterMsg::get{});
+    janus::Asking<std::int64_t> get_request = c.ask(CounterMsg::get{});
 #line 22 "lines_counter.jan"
-    janus::Result<std::int64_t> answer = co_await asking;
+    janus::Result<std::int64_t> get_reply = co_await get_request;
 #line 22 "lines_counter.jan"
-    if (answer.is_error()) {
+    if (get_reply.is_error()) {
 #line 22 "lines_counter.jan"
-        janus::AskError const& e = answer.error();
+        janus::AskError const& e = get_reply.error();
         janus::println("failed: ", e);
         co_return;
     }
 #line 22 "lines_counter.jan"
-    std::int64_t const n = *answer;
+    std::int64_t const n = *get_reply;
 #line 26 "lines_counter.jan"
     janus::println("count is {n}");
     janus::println("count is ", n);
 }
-#line 78 "lines_counter.jan.cpp"
+#line 74 "lines_counter.jan.cpp"
 
 }  // namespace lines_counter
 

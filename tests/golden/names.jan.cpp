@@ -6,13 +6,7 @@
 
 namespace names {
 
-// Names that mean something in C++, and names that hide others.
-// struct template
-
-// message delete
-
 // actor switch
-
 janus::Behaviour switch_::run(janus::Mailbox<delete_>& inbox)
 {
     for (;;) {

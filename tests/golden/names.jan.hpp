@@ -5,6 +5,7 @@
 
 namespace names {
 
+// Names that mean something in C++, and names that hide others.
 struct template_ {
     std::int64_t int_ = 0;
     janus::String class_;

@@ -6,13 +6,7 @@
 
 namespace shop {
 
-// message StockMsg
-
-// Watches the shops.
-// message AuditMsg
-
 // actor Audit
-
 janus::Behaviour Audit::run(janus::Mailbox<AuditMsg>& inbox)
 {
     for (;;) {
@@ -50,7 +44,6 @@ void Audit::on_Count(janus::Reply<std::int64_t> reply)
 
 // One shop in every town.
 // grain Shop
-
 janus::Behaviour Shop::run(janus::Mailbox<StockMsg>& inbox)
 {
     for (;;) {
@@ -117,41 +110,41 @@ janus::List<janus::ChildSpec> Watch::children() const
 
 janus::Task<janus::Result<janus::Unit>> main_()
 {
-    auto starting = janus::start<Watch>(std::int64_t{10});
-    janus::SupervisorRef watch = co_await starting;
+    auto start_task = janus::start<Watch>(std::int64_t{10});
+    janus::SupervisorRef watch = co_await start_task;
     janus::ActorRef<AuditMsg> audit = watch.child<AuditMsg>("Audit");
     janus::ActorRef<StockMsg> shop = janus::grain<Shop>(janus::String("Bern"), std::int64_t{1});
-    janus::Asking<janus::Unit> asking = shop.ask(StockMsg::Add{"bread", 2, {}});
-    janus::Result<janus::Unit> answer = co_await asking;
-    if (answer.is_error()) {
-        co_return std::move(answer).failure();
+    janus::Asking<janus::Unit> add_request = shop.ask(StockMsg::Add{"bread", 2, {}});
+    janus::Result<janus::Unit> add_reply = co_await add_request;
+    if (add_reply.is_error()) {
+        co_return std::move(add_reply).failure();
     }
     janus::List<janus::String> const items{"bread", "milk"};
     for (janus::String const& item : items) {
-        janus::Asking<bool> asking_2 = shop.ask(StockMsg::Take{item, {}});
-        janus::Result<bool> answer_2 = co_await asking_2;
-        if (answer_2.is_error()) {
-            co_return std::move(answer_2).failure();
+        janus::Asking<bool> take_request = shop.ask(StockMsg::Take{item, {}});
+        janus::Result<bool> take_reply = co_await take_request;
+        if (take_reply.is_error()) {
+            co_return std::move(take_reply).failure();
         }
-        if (*answer_2) {
-            auto sending = audit.send_when_room(AuditMsg::Sold{item});
-            co_await sending;
+        if (*take_reply) {
+            auto sold_send = audit.send_when_room(AuditMsg::Sold{item});
+            co_await sold_send;
         }
     }
-    janus::Asking<std::int64_t> asking_2 = audit.ask(AuditMsg::Count{});
-    janus::Result<std::int64_t> answer_2 = co_await asking_2;
-    if (answer_2.is_error()) {
-        co_return std::move(answer_2).failure();
+    janus::Asking<std::int64_t> count_request = audit.ask(AuditMsg::Count{});
+    janus::Result<std::int64_t> count_reply = co_await count_request;
+    if (count_reply.is_error()) {
+        co_return std::move(count_reply).failure();
     }
-    std::int64_t value = *answer_2;
-    janus::Asking<janus::List<std::tuple<janus::String, std::int64_t>>> asking_3 =
+    std::int64_t value = *count_reply;
+    janus::Asking<janus::List<std::tuple<janus::String, std::int64_t>>> list_request =
         shop.ask(StockMsg::List{});
-    janus::Result<janus::List<std::tuple<janus::String, std::int64_t>>> answer_3 =
-        co_await asking_3;
-    if (answer_3.is_error()) {
-        co_return std::move(answer_3).failure();
+    janus::Result<janus::List<std::tuple<janus::String, std::int64_t>>> list_reply =
+        co_await list_request;
+    if (list_reply.is_error()) {
+        co_return std::move(list_reply).failure();
     }
-    janus::println(value, " sold, left: ", *std::move(answer_3));
+    janus::println(value, " sold, left: ", *std::move(list_reply));
     co_return janus::ok;
 }
 

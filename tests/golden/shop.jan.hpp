@@ -51,6 +51,7 @@ struct StockMsg {
     friend bool operator==(StockMsg const&, StockMsg const&) = default;
 };
 
+// Watches the shops.
 struct AuditMsg {
     struct Sold {
         janus::String item;

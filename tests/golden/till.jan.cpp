@@ -7,14 +7,7 @@
 
 namespace till {
 
-// error PayError
-
-// message TillMsg
-
-// message LogMsg
-
 // actor Log
-
 janus::Behaviour Log::run(janus::Mailbox<LogMsg>& inbox)
 {
     for (;;) {
@@ -50,7 +43,6 @@ void Log::on_Dump(janus::Reply<janus::List<janus::String>> reply)
 }
 
 // actor Till
-
 janus::Behaviour Till::run(janus::Mailbox<TillMsg>& inbox)
 {
     for (;;) {
@@ -68,7 +60,7 @@ janus::Result<std::int64_t, PayError> Till::price(std::int64_t n)
     return n - 10;
 }
 
-// Some arm waits; those that do not leave nothing to await.
+// Returns the task of the matching arm, or an empty task if that arm never waits.
 janus::Task<> Till::handle(TillMsg& message)
 {
     switch (janus::which(message)) {
@@ -126,8 +118,8 @@ janus::Task<> Till::on_Report(janus::ActorRef<LogMsg> to)
     janus::HashMap<janus::String, janus::List<std::int64_t>> const items = by;
     for (auto const& [k, v] : items) {
         co_await turn;
-        auto sending = to.send_when_room(LogMsg::Line{janus::concat(k, ": ", v)});
-        co_await sending;
+        auto line_send = to.send_when_room(LogMsg::Line{janus::concat(k, ": ", v)});
+        co_await line_send;
     }
     if (last.is_some()) {
         janus::String what = std::get<0>(*last);
@@ -142,16 +134,16 @@ janus::Result<std::int64_t, PayError> retry(
 {
     std::int64_t tries = 0;
     for (;;) {
-        janus::Result<std::int64_t, PayError> attempt = f(tries);
-        if (attempt.is_error()) {
-            PayError const& e = attempt.error();
+        janus::Result<std::int64_t, PayError> f_result = f(tries);
+        if (f_result.is_error()) {
+            PayError const& e = f_result.error();
             if (tries >= times) {
                 return e;
             }
             ++tries;
             continue;
         }
-        std::int64_t const r = *attempt;
+        std::int64_t const r = *f_result;
         return r;
     }
 }
@@ -162,29 +154,29 @@ janus::Task<janus::Result<janus::Unit>> main_()
     janus::ActorRef<TillMsg> till = janus::spawn<Till>(log);
     janus::List<std::int64_t> const items{5, 15, 25};
     for (std::int64_t const n : items) {
-        janus::Asking<std::int64_t> asking = till.ask(TillMsg::Pay{n, {}});
-        janus::Result<std::int64_t> answer = co_await asking;
-        if (answer.is_ok()) {
-            std::int64_t const v = *answer;
+        janus::Asking<std::int64_t> pay_request = till.ask(TillMsg::Pay{n, {}});
+        janus::Result<std::int64_t> pay_reply = co_await pay_request;
+        if (pay_reply.is_ok()) {
+            std::int64_t const v = *pay_reply;
             janus::println("rest ", v);
-        } else if (answer.is_error()
-            && janus::which(answer.error()) == janus::AskError::Case::Failed) {
-            janus::String const& name = janus::as<janus::AskError::Failed>(answer.error()).name;
+        } else if (pay_reply.is_error()
+            && janus::which(pay_reply.error()) == janus::AskError::Case::Failed) {
+            janus::String const& name = janus::as<janus::AskError::Failed>(pay_reply.error()).name;
             janus::println("refused: ", name);
         } else {
-            janus::AskError const& e = answer.error();
+            janus::AskError const& e = pay_reply.error();
             janus::println("lost: ", e);
         }
     }
     till.send(TillMsg::Report{log});
-    auto idle = janus::cluster::idle();
-    co_await idle;
-    janus::Asking<janus::List<janus::String>> asking = log.ask(LogMsg::Dump{});
-    janus::Result<janus::List<janus::String>> answer = co_await asking;
-    if (answer.is_error()) {
-        co_return std::move(answer).failure();
+    auto idle_task = janus::cluster::idle();
+    co_await idle_task;
+    janus::Asking<janus::List<janus::String>> dump_request = log.ask(LogMsg::Dump{});
+    janus::Result<janus::List<janus::String>> dump_reply = co_await dump_request;
+    if (dump_reply.is_error()) {
+        co_return std::move(dump_reply).failure();
     }
-    janus::List<janus::String> lines = *std::move(answer);
+    janus::List<janus::String> lines = *std::move(dump_reply);
     lines.each([](janus::String const& l) { janus::println(l); });
     janus::println(retry(3, [](std::int64_t n) -> janus::Result<std::int64_t, PayError> {
         if (n < 2) {
@@ -200,9 +192,10 @@ janus::Task<janus::Result<janus::Unit>> main_()
     janus::println(counts, " ", counts.at("a"));
     std::tuple<janus::String, std::int64_t> best =
         counts.entries().fold(
-            std::tuple<janus::String, std::int64_t>{"", 0}, [](
-                std::tuple<janus::String, std::int64_t> const& acc,
-                std::tuple<janus::String, std::int64_t> const& e)
+            std::tuple<janus::String, std::int64_t>{"", 0},
+            [](
+                    std::tuple<janus::String, std::int64_t> const& acc,
+                    std::tuple<janus::String, std::int64_t> const& e)
                 -> std::tuple<janus::String, std::int64_t> {
                 return std::get<1>(e) > std::get<1>(acc) ? e : acc;
             });

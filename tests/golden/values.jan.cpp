@@ -5,18 +5,6 @@
 
 namespace values {
 
-// enum Level
-
-// union Shape
-
-// enum Tree
-
-// error CalcError
-
-// error WideError
-
-// struct Point
-
 Point point_new(double x)
 {
     return Point{x, 0.0};
@@ -31,8 +19,6 @@ void move_by(Point& self, double d)
 {
     self.x = self.x + d;
 }
-
-// struct Pair
 
 std::int64_t sum(Tree const& t)
 {
@@ -80,24 +66,24 @@ janus::Result<std::int64_t, CalcError> div(std::int64_t a, std::int64_t b)
 
 janus::Result<std::int64_t, CalcError> twice(std::int64_t a)
 {
-    janus::Result<std::int64_t, CalcError> attempt = div(a, 2);
-    if (attempt.is_error()) {
-        return std::move(attempt).failure();
+    janus::Result<std::int64_t, CalcError> div_result = div(a, 2);
+    if (div_result.is_error()) {
+        return std::move(div_result).failure();
     }
-    std::int64_t const h = *attempt;
-    janus::Result<std::int64_t, CalcError> attempt_2 = div(h, 2);
-    if (attempt_2.is_error()) {
-        return std::move(attempt_2).failure();
+    std::int64_t const h = *div_result;
+    janus::Result<std::int64_t, CalcError> div_result_2 = div(h, 2);
+    if (div_result_2.is_error()) {
+        return std::move(div_result_2).failure();
     }
-    std::int64_t const k = *attempt_2;
+    std::int64_t const k = *div_result_2;
     return k;
 }
 
 janus::Result<std::int64_t, WideError> wide(std::int64_t a)
 {
-    janus::Result<std::int64_t, CalcError> attempt = div(a, 2);
-    if (attempt.is_error()) {
-        CalcError const narrow = attempt.error();
+    janus::Result<std::int64_t, CalcError> div_result = div(a, 2);
+    if (div_result.is_error()) {
+        CalcError const narrow = div_result.error();
         WideError wide_2{};
         switch (janus::which(narrow)) {
         case CalcError::Case::DivByZero:
@@ -109,7 +95,7 @@ janus::Result<std::int64_t, WideError> wide(std::int64_t a)
         }
         return wide_2;
     }
-    std::int64_t const h = *attempt;
+    std::int64_t const h = *div_result;
     return h;
 }
 
@@ -117,11 +103,11 @@ janus::Option<std::int64_t> find(
     janus::HashMap<janus::String, std::int64_t> const& m,
     janus::String const& k)
 {
-    janus::Option<std::int64_t> attempt = m.get(k);
-    if (attempt.is_none()) {
+    janus::Option<std::int64_t> get_result = m.get(k);
+    if (get_result.is_none()) {
         return janus::none;
     }
-    std::int64_t const v = *attempt;
+    std::int64_t const v = *get_result;
     return janus::add(v, 1);
 }
 
@@ -180,12 +166,12 @@ void main_()
                         Tree::Node{Tree{Tree::Leaf{4}}, Tree{Tree::Nil{}}}}}}));
     std::int32_t value_2 = area(Shape{Shape::Rect{3, 3}});
     janus::println(value_2, " ", area(Shape{Shape::Circle{2}}));
-    janus::Result<std::int64_t, CalcError> attempt = div(1, 0);
+    janus::Result<std::int64_t, CalcError> div_result = div(1, 0);
     std::int64_t a{};
-    if (attempt.is_ok()) {
-        a = *attempt;
+    if (div_result.is_ok()) {
+        a = *div_result;
     } else {
-        CalcError const& e = attempt.error();
+        CalcError const& e = div_result.error();
         janus::println("failed: ", e);
         a = 0;
     }
@@ -193,12 +179,12 @@ void main_()
     janus::println(a, b);
     std::int64_t const c = twice(20).unwrap_or(0);
     janus::println(c);
-    janus::Result<std::int64_t, WideError> attempt_2 = wide(1);
+    janus::Result<std::int64_t, WideError> wide_result = wide(1);
     std::int64_t w{};
-    if (attempt_2.is_ok()) {
-        w = *attempt_2;
+    if (wide_result.is_ok()) {
+        w = *wide_result;
     } else {
-        WideError const& e = attempt_2.error();
+        WideError const& e = wide_result.error();
         janus::println(e);
         w = 1;
     }
@@ -230,7 +216,8 @@ void main_()
         items.map([](std::int64_t v) -> std::int64_t { return janus::multiply(v, 2); });
     janus::println(
         value_4, value_5, items.fold(
-            std::int64_t{0}, [](std::int64_t acc, std::int64_t v) -> std::int64_t {
+            std::int64_t{0},
+            [](std::int64_t acc, std::int64_t v) -> std::int64_t {
                 return janus::add(acc, v);
             }));
     for (;;) {

@@ -2,17 +2,13 @@
 #define JANUS_GENERATED
 #include <waiting.jan.hpp>
 #include <janus/cluster.hpp>
+#include <janus/detail/task/bind_coroutine.hpp>
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/program.hpp>
 
 namespace waiting_ {
 
-// message BoxMsg
-
-// error BoxError
-
 // actor Box
-
 janus::Behaviour Box::run(janus::Mailbox<BoxMsg>& inbox)
 {
     for (;;) {
@@ -46,7 +42,7 @@ void Box::remember(janus::String text)
     notes.push(std::move(text));
 }
 
-// Some arm waits; those that do not leave nothing to await.
+// Returns the task of the matching arm, or an empty task if that arm never waits.
 janus::Task<> Box::handle(BoxMsg& message)
 {
     switch (janus::which(message)) {
@@ -114,9 +110,9 @@ janus::Task<> Box::on_check(std::int64_t limit_2, janus::Reply<bool> reply)
 {
     if (peer.is_some()) {
         janus::ActorRef<BoxMsg> p = *peer;
-        janus::Asking<std::int64_t> asking = p.ask(BoxMsg::get{});
-        janus::Result<std::int64_t> answer = co_await asking;
-        std::int64_t const theirs = answer.unwrap_or(0);
+        janus::Asking<std::int64_t> get_request = p.ask(BoxMsg::get{});
+        janus::Result<std::int64_t> get_reply = co_await get_request;
+        std::int64_t const theirs = get_reply.unwrap_or(0);
         reply.send(theirs < limit_2 && value < limit_2);
     } else {
         reply.send(value < limit_2);
@@ -135,7 +131,7 @@ void Box::on_quit()
     janus::stop_self();
 }
 
-// after
+// The `after` clause, which runs when no message arrives in time.
 void Box::on_timeout()
 {
     janus::log::info("idle");
@@ -148,12 +144,12 @@ void Box::self_put(std::int64_t v)
 
 janus::Task<janus::Result<std::int64_t>> fetch(janus::ActorRef<BoxMsg> b)
 {
-    janus::Asking<std::int64_t> asking = b.ask(BoxMsg::get{}, janus::milliseconds(200));
-    janus::Result<std::int64_t> answer = co_await asking;
-    if (answer.is_error()) {
-        co_return std::move(answer).failure();
+    janus::Asking<std::int64_t> get_request = b.ask(BoxMsg::get{}, janus::milliseconds(200));
+    janus::Result<std::int64_t> get_reply = co_await get_request;
+    if (get_reply.is_error()) {
+        co_return std::move(get_reply).failure();
     }
-    co_return *answer;
+    co_return *get_reply;
 }
 
 janus::Task<std::int64_t> largest(janus::List<janus::ActorRef<BoxMsg>> boxes)
@@ -161,11 +157,11 @@ janus::Task<std::int64_t> largest(janus::List<janus::ActorRef<BoxMsg>> boxes)
     std::int64_t best = 0;
     for (janus::ActorRef<BoxMsg> const& b : boxes) {
         janus::Task<janus::Result<std::int64_t>> fetch_task = fetch(b);
-        janus::Result<std::int64_t> result = co_await fetch_task;
-        if (result.is_error()) {
+        janus::Result<std::int64_t> fetch_result = co_await fetch_task;
+        if (fetch_result.is_error()) {
             continue;
         }
-        std::int64_t const v = *result;
+        std::int64_t const v = *fetch_result;
         if (v > best) {
             best = v;
         }
@@ -176,18 +172,18 @@ janus::Task<std::int64_t> largest(janus::List<janus::ActorRef<BoxMsg>> boxes)
 janus::Task<bool> is_small(janus::ActorRef<BoxMsg> b)
 {
     janus::Task<janus::Result<std::int64_t>> fetch_task = fetch(b);
-    janus::Result<std::int64_t> result = co_await fetch_task;
-    bool both = result.unwrap_or(100) < 10;
+    janus::Result<std::int64_t> fetch_result = co_await fetch_task;
+    bool both = fetch_result.unwrap_or(100) < 10;
     if (both) {
         janus::Task<janus::Result<std::int64_t>> fetch_task_2 = fetch(b);
-        janus::Result<std::int64_t> result_2 = co_await fetch_task_2;
-        both = result_2.unwrap_or(100) > 0;
+        janus::Result<std::int64_t> fetch_result_2 = co_await fetch_task_2;
+        both = fetch_result_2.unwrap_or(100) > 0;
     }
     bool either = both;
     if (!either) {
         janus::Task<janus::Result<std::int64_t>> fetch_task_3 = fetch(b);
-        janus::Result<std::int64_t> result_3 = co_await fetch_task_3;
-        either = result_3.unwrap_or(0) == 42;
+        janus::Result<std::int64_t> fetch_result_3 = co_await fetch_task_3;
+        either = fetch_result_3.unwrap_or(0) == 42;
     }
     co_return either;
 }
@@ -195,13 +191,13 @@ janus::Task<bool> is_small(janus::ActorRef<BoxMsg> b)
 janus::Task<janus::Result<std::int64_t, BoxError>> checked(janus::ActorRef<BoxMsg> b)
 {
     janus::Task<janus::Result<std::int64_t>> fetch_task = fetch(std::move(b));
-    janus::Result<std::int64_t> result = co_await fetch_task;
+    janus::Result<std::int64_t> fetch_result = co_await fetch_task;
     std::int64_t v{};
-    if (result.is_ok()) {
-        std::int64_t const n = *result;
+    if (fetch_result.is_ok()) {
+        std::int64_t const n = *fetch_result;
         v = n;
     } else {
-        janus::AskError const& e = result.error();
+        janus::AskError const& e = fetch_result.error();
         janus::println("no answer: ", e);
         co_return janus::Result<std::int64_t, BoxError>(BoxError{BoxError::Empty{}});
     }
@@ -215,11 +211,11 @@ janus::Task<std::int64_t> twice(
     janus::Function<janus::Task<std::int64_t>(std::int64_t)> f,
     std::int64_t n)
 {
-    auto call = f(n);
-    std::int64_t result = co_await call;
-    auto call_2 = f(janus::add(n, 1));
-    std::int64_t result_2 = co_await call_2;
-    co_return janus::add(result, result_2);
+    auto f_task = f(n);
+    std::int64_t f_result = co_await f_task;
+    auto f_task_2 = f(janus::add(n, 1));
+    std::int64_t f_result_2 = co_await f_task_2;
+    co_return janus::add(f_result, f_result_2);
 }
 
 janus::Task<> main_()
@@ -228,76 +224,77 @@ janus::Task<> main_()
     janus::ActorRef<BoxMsg> b = janus::spawn<Box>(std::int64_t{42});
     a.send(BoxMsg::put{5});
     janus::Task<std::int64_t> largest_task = largest(janus::List<janus::ActorRef<BoxMsg>>{a, b});
-    std::int64_t result = co_await largest_task;
-    janus::println("largest ", result);
+    std::int64_t largest_result = co_await largest_task;
+    janus::println("largest ", largest_result);
     janus::Task<bool> is_small_task = is_small(a);
-    bool result_2 = co_await is_small_task;
+    bool is_small_result = co_await is_small_task;
     janus::Task<bool> is_small_task_2 = is_small(b);
-    bool result_3 = co_await is_small_task_2;
-    janus::println("small ", result_2, result_3);
-    janus::Asking<std::int64_t> asking = a.ask(BoxMsg::swap{77, {}});
-    janus::Result<std::int64_t> answer = co_await asking;
-    std::int64_t const old = answer.unwrap_or(-1);
+    bool is_small_result_2 = co_await is_small_task_2;
+    janus::println("small ", is_small_result, is_small_result_2);
+    janus::Asking<std::int64_t> swap_request = a.ask(BoxMsg::swap{77, {}});
+    janus::Result<std::int64_t> swap_reply = co_await swap_request;
+    std::int64_t const old = swap_reply.unwrap_or(-1);
     janus::Task<janus::Result<std::int64_t>> fetch_task = fetch(a);
-    janus::Result<std::int64_t> result_4 = co_await fetch_task;
-    janus::println("old ", old, " now ", result_4.unwrap_or(-1));
+    janus::Result<std::int64_t> fetch_result = co_await fetch_task;
+    janus::println("old ", old, " now ", fetch_result.unwrap_or(-1));
     for (;;) {
         janus::Task<janus::Result<std::int64_t>> fetch_task_2 = fetch(a);
-        janus::Result<std::int64_t> result_5 = co_await fetch_task_2;
-        if (!(result_5.unwrap_or(0) > 74)) {
+        janus::Result<std::int64_t> fetch_result_2 = co_await fetch_task_2;
+        if (!(fetch_result_2.unwrap_or(0) > 74)) {
             break;
         }
         janus::Task<janus::Result<std::int64_t>> fetch_task_3 = fetch(a);
-        janus::Result<std::int64_t> result_6 = co_await fetch_task_3;
-        std::int64_t const v = result_6.unwrap_or(0);
-        auto sending = a.send_when_room(BoxMsg::put{janus::subtract(v, 1)});
-        co_await sending;
+        janus::Result<std::int64_t> fetch_result_3 = co_await fetch_task_3;
+        std::int64_t const v = fetch_result_3.unwrap_or(0);
+        auto put_send = a.send_when_room(BoxMsg::put{janus::subtract(v, 1)});
+        co_await put_send;
     }
     janus::Task<janus::Result<std::int64_t, BoxError>> checked_task = checked(std::move(a));
-    janus::Result<std::int64_t, BoxError> result_5 = co_await checked_task;
+    janus::Result<std::int64_t, BoxError> checked_result = co_await checked_task;
     std::int64_t value{};
-    if (result_5.is_ok()) {
-        value = *result_5;
+    if (checked_result.is_ok()) {
+        value = *checked_result;
     } else {
-        BoxError const& e = result_5.error();
+        BoxError const& e = checked_result.error();
         janus::println("checked: ", e);
         value = 0;
     }
     janus::println(value);
     janus::Task<janus::Result<std::int64_t, BoxError>> checked_task_2 = checked(b);
-    janus::Result<std::int64_t, BoxError> result_6 = co_await checked_task_2;
+    janus::Result<std::int64_t, BoxError> checked_result_2 = co_await checked_task_2;
     std::int64_t value_2{};
-    if (result_6.is_ok()) {
-        value_2 = *result_6;
+    if (checked_result_2.is_ok()) {
+        value_2 = *checked_result_2;
     } else {
-        BoxError const& e = result_6.error();
+        BoxError const& e = checked_result_2.error();
         janus::println("checked: ", e);
         value_2 = 0;
     }
     janus::println(value_2);
     janus::Task<janus::Result<std::int64_t>> fetch_task_2 = fetch(b);
-    janus::Result<std::int64_t> result_7 = co_await fetch_task_2;
+    janus::Result<std::int64_t> fetch_result_2 = co_await fetch_task_2;
     std::int64_t n{};
-    if (result_7.unwrap_or(0) == 42) {
+    if (fetch_result_2.unwrap_or(0) == 42) {
         n = 1;
     } else {
         n = 2;
     }
     janus::println(n);
     janus::Task<std::int64_t> twice_task =
-        twice([b](std::int64_t x_2) -> janus::Task<std::int64_t> {
-            return [](janus::ActorRef<BoxMsg> b_2, std::int64_t x) -> janus::Task<std::int64_t> {
-                janus::Task<janus::Result<std::int64_t>> fetch_task_3 = fetch(b_2);
-                janus::Result<std::int64_t> result_8 = co_await fetch_task_3;
-                co_return janus::add(x, result_8.unwrap_or(0));
-            }(b, x_2);
-        }, 1);
-    std::int64_t result_8 = co_await twice_task;
-    janus::println(result_8);
+        twice(
+            janus::bind_coroutine(
+                [](janus::ActorRef<BoxMsg> b_2, std::int64_t x) -> janus::Task<std::int64_t> {
+                    janus::Task<janus::Result<std::int64_t>> fetch_task_3 = fetch(b_2);
+                    janus::Result<std::int64_t> fetch_result_3 = co_await fetch_task_3;
+                    co_return janus::add(x, fetch_result_3.unwrap_or(0));
+                },
+                b), 1);
+    std::int64_t twice_result = co_await twice_task;
+    janus::println(twice_result);
     b.send(BoxMsg::note{"hi"});
     b.send(BoxMsg::quit{});
-    auto idle = janus::cluster::idle();
-    co_await idle;
+    auto idle_task = janus::cluster::idle();
+    co_await idle_task;
     janus::println("alive ", b.is_alive());
 }
 

@@ -2,6 +2,7 @@
 
 #include "emit/statement_text.hpp"
 
+#include <algorithm>
 #include <array>
 #include <string_view>
 #include <utility>
@@ -123,7 +124,12 @@ void add_list(Layout& layout, std::vector<Expr> const& elements, std::size_t fro
 void add_call(Layout& layout, Expr const& expression)
 {
     add_operand(layout, expression, expression.parts[0], postfix_level);
-    layout.open_fill();
+    // Beside a lambda, arguments are easier to read with one on each line.
+    if (std::ranges::any_of(expression.parts,
+                            [](Expr const& part) { return part.lambda != nullptr; }))
+        layout.open_group();
+    else
+        layout.open_fill();
     layout.text("(");
     add_list(layout, expression.parts, 1, ")");
     layout.close();
@@ -194,12 +200,14 @@ void add_head(Layout& layout, Lambda const& lambda)
         layout.text(lambda.captures[i]);
     }
     layout.text("](");
+    layout.open_fill();
     for (std::size_t i = 0; i < lambda.parameters.size(); ++i) {
         layout.text(i == 0 ? "" : ",");
         layout.soft_break(i == 0 ? "" : " ");
         add_parameter(layout, lambda.parameters[i], true);
     }
     layout.text(lambda.mutable_ ? ") mutable" : ")");
+    layout.close();
     if (!lambda.result.empty()) {
         if (breaks)
             layout.soft_break(" ");
@@ -231,7 +239,7 @@ void add_lambda(Layout& layout, Lambda const& lambda)
     }
     bool const breaks = !lambda.parameters.empty();
     if (breaks)
-        layout.open_fill();
+        layout.open_group();
     add_head(layout, lambda);
     layout.text(" {");
     if (breaks)

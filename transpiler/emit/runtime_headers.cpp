@@ -24,8 +24,10 @@ constexpr std::array headers{
     Header{"detail/files/c_style.hpp",
            " fs_* str_* string_* time_sleep_* vector_* with_length with_lengths "},
     Header{"detail/message/module_variables.hpp", " ModuleVariables node_local "},
+    Header{"detail/message/run_strip.hpp", " hoist hoist_row loop_counter promote run_strip "},
     Header{"detail/message/strips.hpp", " Strips endless outlined "},
     Header{"detail/task/as_task.hpp", " as_task "},
+    Header{"detail/task/bind_coroutine.hpp", " bind_coroutine "},
     Header{"detail/wire/wire_message.hpp", " wire_message "},
     Header{"encoding.hpp", " DecodeError Url base64_* crypto_* date_* hex_* url_* uuid_* "},
     Header{"files.hpp", " Allocator Arena File IoError ProcessOutput append_file create_directory "

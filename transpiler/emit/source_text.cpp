@@ -28,8 +28,6 @@ void define(Writer& writer, cpp::Function const& function)
 
 void define(Writer& writer, cpp::Actor const& actor)
 {
-    writer.blank();
-    writer.text(lines_text(actor.comments) + "// " + actor.section + "\n");
     if (actor.template_head.empty())
         define_actor(writer, actor);
 }
@@ -133,6 +131,8 @@ std::string header_lines_text(cpp::Unit const& unit, std::string const& source_n
 void define_actor(Writer& writer, cpp::Actor const& actor)
 {
     writer.blank();
+    if (actor.template_head.empty())
+        writer.text(lines_text(actor.comments) + "// " + actor.section + "\n");
     writer.text(actor_run_text(actor));
     for (cpp::Function const& hook : actor.hooks)
         define(writer, hook);
@@ -160,10 +160,6 @@ std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
     writer.text(source_head(includes, unit, version) + "\nnamespace " + unit.name_space + " {\n");
     for (cpp::Definition const& definition : unit.definitions) {
         switch (definition.kind) {
-        case cpp::Definition::Kind::section:
-            writer.blank();
-            writer.text(lines_text(definition.comments) + definition.section + "\n");
-            break;
         case cpp::Definition::Kind::function:
             define(writer, unit.functions[definition.index]);
             break;

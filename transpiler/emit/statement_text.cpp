@@ -196,8 +196,12 @@ private:
     void add_count(Stmt const& statement)
     {
         Stmt const& first = statement.first.front();
-        add_texts("for (", first.type, " ", first.name, " = ", expression_text(first.value), ";");
-        if (first.type == "auto") { // no number, and too long for one line
+        std::string const initial = expression_text(first.value);
+        add_texts("for (", first.type, " ", first.name, " = ", initial, ";");
+        // The head of a strip-mined loop breaks before its condition, "strips.remain();) {".
+        std::size_t const columns = indent_ + spaces() + 2 * first.name.size() + initial.size();
+        if (first.type == "auto" &&
+            columns + std::string_view("for (auto  = ; .remain();) {").size() > 100) {
             print_layout();
             add_texts("    ");
         }

@@ -134,7 +134,7 @@ std::string sum_text(cpp::DataType const& type)
     std::string cases;
     bool comparable = true;
     for (cpp::Case const& one : type.cases) {
-        cases += record_text(one.name, {}, {}, one.fields,
+        cases += record_text(one.name, {}, one.doc, one.fields,
                              equality_text(one.name, one.fields, type.defers_equality),
                              reply_member(type, one));
         comparable = comparable && is_comparable(one.fields);

@@ -47,6 +47,7 @@ struct Function {
 };
 
 struct Case {
+    Lines doc;
     std::string name;
     std::string stored_name;
     std::string stored_as; // as of a Field
@@ -68,8 +69,7 @@ struct DataType {
     std::string template_head;
     std::string template_arguments; // "<T>"
     Lines doc;
-    Lines comments;      // printed in the source, above `section`
-    std::string section; // "message Ping"
+
     std::vector<Field> fields;
     std::vector<Case> cases;
     std::vector<Function> methods; // static ones; traits: the virtual ones
@@ -172,10 +172,8 @@ struct Global {
 
 /// The definitions of the source file, in the order of the Janus file.
 struct Definition {
-    enum class Kind : std::uint8_t { section, function, actor, supervisor };
+    enum class Kind : std::uint8_t { function, actor, supervisor };
     Kind kind{};
-    Lines comments;
-    std::string section;
     std::size_t index = 0; // into the unit's list of that kind
 };
 

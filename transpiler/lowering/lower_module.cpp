@@ -84,11 +84,11 @@ private:
     void declaration(Declaration const& declared)
     {
         if (declared.structure) {
-            type(*declared.structure, "struct ");
+            type(*declared.structure);
             defaults(*declared.structure);
         }
         if (declared.variants) {
-            type(*declared.variants, variants_word(*declared.variants));
+            type(*declared.variants);
             defaults(*declared.variants);
         }
         if (declared.structure)
@@ -115,23 +115,6 @@ private:
             supervisor(*declared.supervisor);
     }
 
-    static std::string variants_word(Variants const& variants)
-    {
-        switch (variants.kind) {
-        case VariantsKind::enumeration:
-            return "enum ";
-        case VariantsKind::flags:
-            return "flags ";
-        case VariantsKind::union_:
-            return "union ";
-        case VariantsKind::message:
-            return "message ";
-        case VariantsKind::error:
-            return "error ";
-        }
-        return {};
-    }
-
     /// The ordinary comments before a declaration.
     cpp::Lines leading(Entity const& entity)
     {
@@ -147,14 +130,13 @@ private:
                                     entity.declaration.begin);
     }
 
-    void add(cpp::Definition::Kind kind, cpp::Lines comments, std::string section,
-             std::size_t index)
+    void add(cpp::Definition::Kind kind, std::size_t index)
     {
-        unit_.definitions.push_back({kind, std::move(comments), std::move(section), index});
+        unit_.definitions.push_back({kind, index});
     }
 
-    /// Types live in the header; the source only keeps their comments.
-    void type(Entity const& entity, std::string const& word)
+    /// Puts the comments of a type above its definition in the header.
+    void type(Entity const& entity)
     {
         cpp::Lines comments = leading(entity);
         cpp::Lines inside = module_.comments.take(entity.declaration.begin, entity.declaration.end);
@@ -162,10 +144,9 @@ private:
         std::string const trailing = module_.comments.take_trailing(entity.declaration.end);
         if (!trailing.empty())
             comments.push_back(trailing);
+        std::ranges::copy(doc(entity), std::back_inserter(comments));
         for (std::size_t const at : types_by_name_[std::string(entity.name)])
-            unit_.types[at].doc = doc(entity);
-        add(cpp::Definition::Kind::section, std::move(comments),
-            "// " + word + std::string(entity.name), 0);
+            unit_.types[at].doc = comments;
     }
 
     /// `Type` is a struct or an enum.
@@ -237,17 +218,15 @@ private:
         bool const in_header = made.in_header;
         unit_.functions.push_back(std::move(made));
         if (!in_header)
-            add(cpp::Definition::Kind::function, {}, {}, index);
+            add(cpp::Definition::Kind::function, index);
     }
 
     void global(Global& declared)
     {
         cpp::Lines comments = leading(declared);
-        if (!comments.empty())
-            add(cpp::Definition::Kind::section, std::move(comments),
-                (declared.mutable_ ? "// var " : "// let ") + std::string(declared.name), 0);
+        std::ranges::copy(doc(declared), std::back_inserter(comments));
         lower_global(module_, declared, unit_);
-        unit_.globals.back().doc = doc(declared);
+        unit_.globals.back().doc = std::move(comments);
     }
 
     void actor(Actor& declared)
@@ -259,9 +238,12 @@ private:
         cpp::Lines inside =
             module_.comments.take(declared.declaration.begin, declared.declaration.end);
         made.comments.insert(made.comments.end(), inside.begin(), inside.end());
+        // A generic actor has no code in the source file, so its comments go to the header.
+        if (!made.template_head.empty())
+            made.doc.insert(made.doc.begin(), made.comments.begin(), made.comments.end());
         std::size_t const index = unit_.actors.size();
         unit_.actors.push_back(std::move(made));
-        add(cpp::Definition::Kind::actor, {}, {}, index);
+        add(cpp::Definition::Kind::actor, index);
     }
 
     void supervisor(Supervisor& declared)
@@ -273,7 +255,7 @@ private:
         made.comments.insert(made.comments.end(), made.closing.begin(), made.closing.end());
         std::size_t const index = unit_.supervisors.size();
         unit_.supervisors.push_back(std::move(made));
-        add(cpp::Definition::Kind::supervisor, {}, {}, index);
+        add(cpp::Definition::Kind::supervisor, index);
     }
 
     ModuleContext module_;

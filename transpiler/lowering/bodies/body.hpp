@@ -53,6 +53,21 @@ struct Target {
     std::string name; // declare
 };
 
+/// Suggested names for the two temporaries of a wait.
+struct AwaitNames {
+    std::string awaitable;
+    std::string result = "result";
+
+    static AwaitNames of_call(std::string_view callee)
+    {
+        return {temporary_name(callee, "task"), temporary_name(callee, "result")};
+    }
+    static AwaitNames of_request(std::string_view message)
+    {
+        return {temporary_name(message, "request"), temporary_name(message, "reply")};
+    }
+};
+
 class Body {
 public:
     Body(ModuleContext& module, LocalNames& names, FunctionShape shape)
@@ -223,7 +238,7 @@ private:
                                       std::span<semantics::Expr* const> arguments) const;
     std::string type_arguments(std::span<semantics::TypeRef const> arguments) const;
     /// Declares the awaitable, awaits it and names the result.
-    cpp::Expr awaited(cpp::Expr operand, std::string const& type, std::string_view hint,
+    cpp::Expr awaited(cpp::Expr operand, std::string const& type, AwaitNames const& hints,
                       semantics::TypeRef result, ResultVariable const& wanted);
 
     // operands.cpp
@@ -400,24 +415,43 @@ private:
     void end_label(semantics::Stmt const& loop);
 
     // tight_loop.cpp
+    /// A list, or a row of a list, whose elements are looked up once before a loop.
+    struct HoistedList {
+        std::string name;
+        cpp::Expr list;
+        std::optional<cpp::Expr> row;
+        /// The indices that are checked before the loop. An empty entry stands for the loop's
+        /// variable.
+        std::vector<std::optional<cpp::Expr>> indices;
+    };
+    /// A number that a loop changes in a copy, which is written back after the loop.
+    struct PromotedNumber {
+        std::string type;
+        std::string name; // of the copy
+        cpp::Expr variable;
+    };
+    /// The optimisations of one loop. All members are empty for an ordinary loop.
     struct TightLoop {
-        std::string strips; // empty: it is not cut into any
-        Stmts hoists;
-        std::vector<cpp::Expr> proofs; // none: it is not versioned
-        std::string in_bounds;
-        std::vector<std::string> captures;                   // none: it is not outlined
-        std::map<semantics::Local const*, cpp::Expr> copied; // with their names outside of it
-        Stmts write_backs;
+        std::string strips; // the `janus::Strips` variable; empty if the loop is not strip-mined
+        std::vector<HoistedList> lists;
+        std::vector<PromotedNumber> numbers;
+        std::optional<cpp::Expr> positions; // the values of the loop's variable, if it counts
+        std::string in_bounds;    // the parameter that says that all checked indices are in bounds
+        bool is_outlined = false; // the loop runs in a function outside of the coroutine
+        std::vector<std::string> constants; // the numbers that this function captures by value
+        std::map<semantics::Local const*, cpp::Expr>
+            copied; // with their spelling outside of the loop
     };
     bool is_strip_mined(semantics::Stmt& loop) const;
     /// Between the operand of a loop and its body; `add_loop` ends it.
     TightLoop open_loop(semantics::Stmt& loop, std::optional<cpp::Expr> positions = {});
-    Stmts hoist(Computation const& iteration, bool also_to_read);
+    std::vector<HoistedList> hoist(Computation const& iteration, bool also_to_read);
     void keep_in_registers(semantics::Expr& part, Computation const& iteration, TightLoop& tight);
-    void prove_bounds(semantics::For& loop, Computation const& iteration,
-                      cpp::Expr const& positions, TightLoop& tight);
+    void prove_bounds(semantics::For& loop, Computation const& iteration, TightLoop& tight);
     cpp::Expr hoisted_element(semantics::Index const& element, std::string access, cpp::Expr at);
     void add_loop(cpp::Stmt made, TightLoop tight);
+    cpp::Stmt run_strip(cpp::Stmt loop, TightLoop const& tight);
+    Stmts with_hoisted_lists(cpp::Stmt loop, TightLoop const& tight);
 
     // pipeline.cpp
     std::optional<cpp::Expr> pipeline(semantics::Call& last);
@@ -475,6 +509,10 @@ std::string case_type(ModuleContext const& module, semantics::TypeRef owner,
 bool may_yield(semantics::Stmt const& loop);
 /// A list, or a range that `janus::indexed` takes.
 bool is_indexed(semantics::TypeRef type);
+
+/// Returns the name of the variable, callee or message case that an expression is about, for naming
+/// temporaries. Returns an empty string if there is none.
+std::string_view name_hint(semantics::Expr const& expression);
 
 /// A variable or a part of a value, which C++ has even if its type is `void`.
 bool is_stored_value(semantics::Expr const& expression);

@@ -11,15 +11,37 @@ namespace janus::lowering {
 
 using namespace semantics;
 
+std::string_view name_hint(Expr const& expression)
+{
+    switch (expression.kind) {
+    case ExprKind::local:
+        return as<LocalRef>(expression).local->name;
+    case ExprKind::field:
+        return as<FieldAccess>(expression).field->name;
+    case ExprKind::call:
+        return as<Call>(expression).function->name;
+    case ExprKind::call_value:
+        return name_hint(*as<CallValue>(expression).callee);
+    case ExprKind::construct_case:
+        return as<ConstructCase>(expression).case_->name;
+    case ExprKind::enum_case:
+        return as<EnumCase>(expression).case_->name;
+    case ExprKind::convert:
+        return name_hint(*as<Convert>(expression).operand);
+    default:
+        return {};
+    }
+}
+
 Body::ResultVariable Body::take_result_variable()
 {
     return {std::exchange(result_name_, {}), std::exchange(result_type_, {}), {}};
 }
 
-cpp::Expr Body::awaited(cpp::Expr operand, std::string const& type, std::string_view hint,
+cpp::Expr Body::awaited(cpp::Expr operand, std::string const& type, AwaitNames const& hints,
                         TypeRef result, ResultVariable const& wanted)
 {
-    std::string const name = wanted.task.empty() ? names_.make(hint) : wanted.task;
+    std::string const name = wanted.task.empty() ? names_.make(hints.awaitable) : wanted.task;
     add(cpp::declare(type, name, std::move(operand)));
     cpp::Expr const await = cpp::prefix("co_await ", cpp::name(name));
     if (is_void(result)) {
@@ -34,7 +56,7 @@ cpp::Expr Body::awaited(cpp::Expr operand, std::string const& type, std::string_
         add(cpp::declare(wanted.type, wanted.name, await));
         return cpp::name(wanted.name);
     }
-    return cpp::name(temporary(hint == "asking" ? "answer" : "result", result, await));
+    return cpp::name(temporary(hints.result, result, await));
 }
 
 /// The code of a closure that waits stands inside the task it is given to, so it must not use the
@@ -46,7 +68,7 @@ void Body::name_task(Call const& call, ResultVariable& wanted)
     };
     if (call.function->suspends &&
         std::any_of(call.arguments.begin(), call.arguments.end(), waits_inside))
-        wanted.task = names_.make(snake_case(call.function->name) + "_task");
+        wanted.task = names_.make(AwaitNames::of_call(call.function->name).awaitable);
 }
 
 std::vector<Body::Operand> Body::arguments_of(Function const& function,
@@ -143,7 +165,7 @@ cpp::Expr Body::call(Expr& expression)
     if (!function.suspends)
         return called;
     return awaited(std::move(called), module_.spell_task(function_result(made)),
-                   snake_case(function.name) + "_task", function_result(made), wanted);
+                   AwaitNames::of_call(function.name), function_result(made), wanted);
 }
 
 /// Functions given to parameters of this kind, as what they are in Janus: C++ gives each lambda a
@@ -283,8 +305,8 @@ cpp::Expr Body::call_builtin(Expr& expression)
         parts.push_back(cpp::name("janus::Handling::in_parallel"));
     if (name == "janus::sleep_for") {
         parts[0] = cpp::call("janus::milliseconds", {parts[0]});
-        return awaited(cpp::call("janus::sleep", std::move(parts)), "auto", "sleeping",
-                       expression.type, wanted);
+        return awaited(cpp::call("janus::sleep", std::move(parts)), "auto",
+                       AwaitNames::of_call("sleep"), expression.type, wanted);
     }
     bool const through_receiver =
         !function.owner && made.arguments.size() == function.parameters.size() + 1;
@@ -293,7 +315,7 @@ cpp::Expr Body::call_builtin(Expr& expression)
                                              : cpp::call(name, std::move(parts));
         if (!function.suspends)
             return called;
-        return awaited(std::move(called), "auto", snake_case(function.name) + "_task",
+        return awaited(std::move(called), "auto", AwaitNames::of_call(function.name),
                        expression.type, wanted);
     }
     if (function.is_static)
@@ -311,9 +333,9 @@ cpp::Expr Body::call_builtin(Expr& expression)
     if (waits_for_reply)
         return awaited(std::move(called),
                        "janus::Asking<" + module_.spell(expression.type->arguments[0]) + ">",
-                       "asking", expression.type, wanted);
-    std::string const hint = function.variant_of ? snake_case(function.name) + "_task" : "waiting";
-    return awaited(std::move(called), "auto", hint, expression.type, wanted);
+                       {"pending_reply", "reply"}, expression.type, wanted);
+    return awaited(std::move(called), "auto", AwaitNames::of_call(function.name), expression.type,
+                   wanted);
 }
 
 /// A call of C++ that blocks its thread, on another one.
@@ -342,7 +364,8 @@ cpp::Expr Body::call_value(Expr& expression)
     cpp::Expr called = cpp::call(callee, std::move(parts));
     if (!made.callee->type->flag)
         return called;
-    return awaited(std::move(called), "auto", "call", expression.type, wanted);
+    return awaited(std::move(called), "auto", AwaitNames::of_call(name_hint(expression)),
+                   expression.type, wanted);
 }
 
 cpp::Expr Body::function_value(Expr& expression)

@@ -202,61 +202,50 @@ static std::string capture_parameter_type(ModuleContext const& module, Closure c
                                                       : type;
 }
 
-/// A closure that waits must not live in the lambda it captures with: its frame may outlive that
-/// object. So the lambda hands everything to a second one, which captures nothing.
+/// The frame of a coroutine may outlive its lambda object, so the lambda must not capture. It takes
+/// the captured variables as its first parameters, and `janus::bind_coroutine` supplies them.
 cpp::Expr Body::suspending_closure(Closure const& written, Captures const& captures)
 {
     Function& function = *written.function;
     CapturedNames const captured = name_captures(captures, written);
-    cpp::Lambda outer;
     cpp::Lambda coroutine;
-    std::vector<cpp::Expr> handed;
+    std::vector<cpp::Expr> bound;
     names_.open();
     Body inner(module_, names_, {function.result, true, function.task_body, shape_.actor});
     inner.locals_ = locals_;
     if (captures.actor) {
         inner.actor_object_ = names_.make("actor");
-        outer.captures.push_back(actor_object_.empty() ? "this" : actor_object_);
         coroutine.parameters.push_back(
             {module_.spell_class(*shape_.actor) + "*", inner.actor_object_, false});
-        handed.push_back(cpp::name(outer.captures.back()));
+        bound.push_back(cpp::name(actor_object_.empty() ? "this" : actor_object_));
     }
     Local const* itself = nullptr;
     for (Local const* local : captures.locals) {
         if (local->function == &function) {
             itself = local;
-            std::string const type = module_.spell(local->type);
-            std::string const self_taking = names_.take(local->name);
-            std::string const own = names_.take(local->name);
-            outer.parameters.push_back({type + " const&", self_taking, false});
-            coroutine.parameters.push_back({type, own, false});
-            inner.bind(local, cpp::name(own));
-            handed.push_back(cpp::name(self_taking));
             continue;
         }
-        outer.captures.push_back(capture_text(written, *local, captured.at(local)));
         std::string const name = names_.take(local->name);
         coroutine.parameters.push_back(
             {capture_parameter_type(module_, written, *local), name, false});
         inner.bind(local, cpp::name(name));
-        handed.push_back(cpp::name(captured.at(local)));
+        bound.push_back(cpp::name(captured.at(local)));
     }
-    for (cpp::Parameter& parameter : closure_parameters(function, inner, true)) {
-        bool const used = !parameter.name.empty();
-        std::string const given = used ? names_.take(parameter.name) : std::string();
-        outer.parameters.push_back({parameter.type, given, false});
-        if (!used)
-            continue;
-        handed.push_back(cpp::name(given));
+    if (itself) {
+        std::string const name = names_.take(itself->name);
+        coroutine.parameters.push_back({module_.spell(itself->type), name, false});
+        inner.bind(itself, cpp::name(name));
+    }
+    for (cpp::Parameter& parameter : closure_parameters(function, inner, true))
         coroutine.parameters.push_back(std::move(parameter));
-    }
     coroutine.result = module_.spell_task(function.result);
-    outer.result = coroutine.result;
     coroutine.body = inner.lower(*function.body);
     names_.close();
-    outer.body.push_back(
-        cpp::jump("return", cpp::call(cpp::lambda(std::move(coroutine)), std::move(handed))));
-    cpp::Expr made = cpp::lambda(std::move(outer));
+    cpp::Expr made = cpp::lambda(std::move(coroutine));
+    if (!bound.empty()) {
+        bound.insert(bound.begin(), std::move(made));
+        made = cpp::call("janus::bind_coroutine", std::move(bound));
+    }
     return itself ? recursive(*itself, std::move(made)) : made;
 }
 

@@ -117,7 +117,8 @@ cpp::Expr Body::attempt(Expr& operand, std::string& name)
                made.parts[0].text == "std::move" && temporaries_.contains(made.parts[1].text)) {
         name = made.parts[1].text;
     } else {
-        name = temporary("attempt", operand.type, std::move(made));
+        name =
+            temporary(temporary_name(name_hint(operand), "result"), operand.type, std::move(made));
     }
     TypeRef const content = operand.type->arguments[0];
     bool const moves = temporaries_.contains(name) && !is_small(content) && !is_void(content);
@@ -279,7 +280,8 @@ void Body::option_chain(Expr& expression, Target const& target)
     } else {
         std::string name;
         if (made.operand->kind == ExprKind::local && may_change(*made.body, *made.operand))
-            name = temporary("attempt", made.operand->type, value(*made.operand));
+            name = temporary(temporary_name(name_hint(*made.operand), "copy"), made.operand->type,
+                             value(*made.operand));
         else
             static_cast<void>(attempt(*made.operand, name));
         option = cpp::name(name);

@@ -96,7 +96,8 @@ cpp::Expr Body::intrinsic(Expr& expression, Use)
     case Intrinsic::cluster_run: {
         bool const idle = made.intrinsic == Intrinsic::cluster_idle;
         return awaited(cpp::call(idle ? "janus::cluster::idle" : "janus::cluster::run", {}), "auto",
-                       idle ? "idle" : "running", expression.type, take_result_variable());
+                       AwaitNames::of_call(idle ? "idle" : "run"), expression.type,
+                       take_result_variable());
     }
     case Intrinsic::receive_message:
         return receive_message(expression);
@@ -108,7 +109,10 @@ cpp::Expr Body::intrinsic(Expr& expression, Use)
         ResultVariable const wanted = take_result_variable();
         cpp::Expr const task =
             operands({{made.arguments[0], use_read}}, Order::unspecified, &expression)[0];
-        return awaited(cpp::method(task, "join", {}), "auto", "joining", expression.type, wanted);
+        return awaited(cpp::method(task, "join", {}), "auto",
+                       {temporary_name(name_hint(*made.arguments[0]), "join"),
+                        temporary_name(name_hint(*made.arguments[0]), "result")},
+                       expression.type, wanted);
     }
     case Intrinsic::supervisor_child:
     case Intrinsic::start_child:
@@ -266,7 +270,7 @@ cpp::Expr Body::spawn(Expr& expression)
     default:
         return awaited(
             cpp::call("janus::start<" + module_.spell(*made.supervisor) + ">", std::move(parts)),
-            "auto", "starting", expression.type, wanted);
+            "auto", AwaitNames::of_call("start"), expression.type, wanted);
     }
 }
 
@@ -284,7 +288,7 @@ cpp::Expr Body::receive_message(Expr& expression)
     add(cpp::declare("janus::InnerReceive<" + module_.spell(message) + ">", inner));
     return awaited(
         cpp::method(cpp::name(inner), limited ? "message_for" : "message", std::move(time)), "auto",
-        "receiving", expression.type, result);
+        {"receiving", "received"}, expression.type, result);
 }
 
 cpp::Expr Body::send(Expr& expression)
@@ -305,8 +309,8 @@ cpp::Expr Body::send(Expr& expression)
         return cpp::method(parts[0], "try_send", {parts[1]});
     if (!made.in_loop)
         return cpp::method(parts[0], "send", {parts[1]});
-    return awaited(cpp::method(parts[0], "send_when_room", {parts[1]}), "auto", "sending",
-                   expression.type, {});
+    return awaited(cpp::method(parts[0], "send_when_room", {parts[1]}), "auto",
+                   {temporary_name(name_hint(*made.arguments[1]), "send")}, expression.type, {});
 }
 
 cpp::Expr Body::ask(Expr& expression)
@@ -327,7 +331,8 @@ cpp::Expr Body::ask(Expr& expression)
                            as<ConstructCase>(message).case_->reply_field >= 0;
     std::string const content = has_reply ? module_.spell(expression.type->arguments[0]) : "void";
     return awaited(cpp::method(parts[0], "ask", std::move(arguments)),
-                   "janus::Asking<" + content + ">", "asking", expression.type, reply_value);
+                   "janus::Asking<" + content + ">", AwaitNames::of_request(name_hint(message)),
+                   expression.type, reply_value);
 }
 
 cpp::Expr Body::log(Expr& expression)
@@ -379,7 +384,8 @@ cpp::Expr Body::child(Expr& expression)
     cpp::Expr called = cpp::method(supervisor, name, std::move(parts));
     if (!starts)
         return called;
-    return awaited(std::move(called), "auto", "starting", expression.type, wanted);
+    return awaited(std::move(called), "auto", AwaitNames::of_call("start_child"), expression.type,
+                   wanted);
 }
 
 /// `reply.send(…)`: what is sent says whether it is an answer or an error.

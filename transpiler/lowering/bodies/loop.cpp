@@ -159,7 +159,7 @@ void Body::while_(Stmt& statement)
     if (in_strips) {
         loop.kind = cpp::StmtKind::range_for;
         loop.type = "[[maybe_unused]] auto const";
-        loop.name = names_.make_for_outer_scope("round");
+        loop.name = names_.make_for_outer_scope("iteration");
         loop.value = cpp::name("janus::endless");
     }
     loop.body = std::move(body);

@@ -185,9 +185,9 @@ void Body::let_pattern(Let& let)
     test(*let.pattern, whole, bindings);
     if (!bindings.conditions.empty()) {
         Stmts otherwise;
-        otherwise.push_back(cpp::expression(
-            cpp::call("janus::panic", {text_literal("P005", false, false),
-                                       text_literal("the list does not fit", false, false)})));
+        otherwise.push_back(cpp::expression(cpp::call(
+            "janus::panic", {text_literal("P005", false, false),
+                             text_literal("the list does not match the pattern", false, false)})));
         add(cpp::if_(cpp::negate(all_of(bindings.conditions)), std::move(otherwise)));
     }
     declare_bindings(bindings, true, usage_);

@@ -61,6 +61,73 @@ std::optional<ListPath> invariant_path(Index const& element, Computation const& 
     return path;
 }
 
+bool uses_name(std::vector<cpp::Stmt> const& statements, std::string const& name);
+
+bool uses_name(cpp::Expr const& expression, std::string const& name)
+{
+    if (expression.kind == cpp::ExprKind::name)
+        return expression.text == name;
+    if (expression.lambda)
+        return uses_name(expression.lambda->body, name);
+    return std::ranges::any_of(expression.parts, [&](auto& part) { return uses_name(part, name); });
+}
+
+bool uses_name(std::vector<cpp::Stmt> const& statements, std::string const& name)
+{
+    return std::ranges::any_of(statements, [&](cpp::Stmt const& one) {
+        return uses_name(one.value, name) || uses_name(one.first, name) ||
+               uses_name(one.body, name) || uses_name(one.otherwise, name) ||
+               std::ranges::any_of(one.cases,
+                                   [&](auto& entry) { return uses_name(entry.body, name); });
+    });
+}
+
+/// Returns the capture list of an outlined loop. A constant that only selects a hoisted row does
+/// not appear in `body`, and clang would warn about its capture.
+std::vector<std::string> outlined_captures(std::vector<std::string> const& constants,
+                                           std::vector<cpp::Stmt> const& body)
+{
+    std::vector<std::string> captures{"&"};
+    for (std::string const& name : constants)
+        if (uses_name(body, name))
+            captures.push_back(name + " = " + name);
+    return captures;
+}
+
+/// Calls `visit` for each `break` and `continue` of the loop with this body, which contains no
+/// further loop. A `break` inside a `switch` belongs to the `switch`.
+template <class Visit>
+void for_each_jump(std::vector<cpp::Stmt>& body, bool in_switch, Visit const& visit)
+{
+    for (cpp::Stmt& one : body) {
+        if (one.kind == cpp::StmtKind::continue_ ||
+            (one.kind == cpp::StmtKind::break_ && !in_switch))
+            visit(one);
+        for_each_jump(one.body, in_switch, visit);
+        for_each_jump(one.otherwise, in_switch, visit);
+        for (cpp::SwitchCase& entry : one.cases)
+            for_each_jump(entry.body, true, visit);
+    }
+}
+
+/// Turns the body of a loop into the body of a lambda. If the loop has a `break`, the lambda
+/// returns whether to continue.
+void replace_jumps_by_returns(std::vector<cpp::Stmt>& body)
+{
+    bool has_break = false;
+    for_each_jump(body, false, [&](cpp::Stmt const& jump) {
+        has_break = has_break || jump.kind == cpp::StmtKind::break_;
+    });
+    for_each_jump(body, false, [&](cpp::Stmt& jump) {
+        jump.value = cpp::name(jump.kind == cpp::StmtKind::break_ ? "false" : "true");
+        jump.has_value = has_break;
+        jump.kind = cpp::StmtKind::return_;
+        jump.keyword = "return";
+    });
+    if (has_break)
+        body.push_back(cpp::jump("return", cpp::name("true")));
+}
+
 } // namespace
 
 bool Body::is_strip_mined(Stmt& loop) const
@@ -83,14 +150,15 @@ Body::TightLoop Body::open_loop(Stmt& loop, std::optional<cpp::Expr> positions)
         !head || !tight.strips.empty() ||
         ((root_of(*head) || head->kind == ExprKind::range) && effect_of(*head) != Effect::any);
     if (head_is_harmless && !has_aliases(*iteration))
-        tight.hoists = hoist(*iteration, !tight.strips.empty() && !iteration->leaves);
+        tight.lists = hoist(*iteration, !tight.strips.empty() && !iteration->leaves);
     if (head && head->kind == ExprKind::range && !tight.strips.empty())
         positions = cpp::method(cpp::name(tight.strips), "items", {});
-    if (positions && !iteration->leaves)
-        prove_bounds(as<For>(loop), *iteration, *positions, tight);
-    if (!shape_.coroutine || iteration->leaves || (tight.strips.empty() && tight.hoists.empty()))
+    tight.positions = std::move(positions);
+    if (tight.positions && !iteration->leaves)
+        prove_bounds(as<For>(loop), *iteration, tight);
+    if (!shape_.coroutine || iteration->leaves || (tight.strips.empty() && tight.lists.empty()))
         return tight;
-    tight.captures.push_back("&");
+    tight.is_outlined = true;
     keep_in_registers(head ? *as<For>(loop).body : *as<While>(loop).body, *iteration, tight);
     if (!head && as<While>(loop).condition)
         keep_in_registers(*as<While>(loop).condition, *iteration, tight);
@@ -112,17 +180,17 @@ void Body::keep_in_registers(Expr& part, Computation const& iteration, TightLoop
             !tight.copied.emplace(local, outside).second)
             continue;
         if (!iteration.variables.at(local).is_written) {
-            tight.captures.push_back(outside.text + " = " + outside.text);
+            tight.constants.push_back(outside.text);
         } else if (!tight.strips.empty() && !deferred_.contains(local)) {
-            std::string const name = names_.make_for_outer_scope(outside.text + "_here");
-            tight.hoists.push_back(cpp::declare(module_.spell(local->type), name, outside));
+            std::string const name =
+                names_.make_for_outer_scope(temporary_name(outside.text, "copy"));
+            tight.numbers.push_back({module_.spell(local->type), name, outside});
             locals_[local] = cpp::name(name);
-            tight.write_backs.push_back(cpp::assign(outside, locals_[local]));
         }
     }
 }
 
-Body::Stmts Body::hoist(Computation const& iteration, bool also_to_read)
+std::vector<Body::HoistedList> Body::hoist(Computation const& iteration, bool also_to_read)
 {
     std::vector<std::pair<Index const*, ListPath>> found;
     for (Index const* element : iteration.elements) {
@@ -134,7 +202,7 @@ Body::Stmts Body::hoist(Computation const& iteration, bool also_to_read)
     if (!also_to_read &&
         std::none_of(found.begin(), found.end(), [](auto& one) { return one.second.is_written; }))
         return {};
-    Stmts made;
+    std::vector<HoistedList> made;
     std::map<std::pair<Local const*, Local const*>, std::string> names;
     for (auto const& [element, path] : found) {
         std::string& name = names[{local_of(path.list), local_of(path.row)}];
@@ -143,11 +211,10 @@ Body::Stmts Body::hoist(Computation const& iteration, bool also_to_read)
                 std::string(local_of(path.list)->name) + "_" +
                 std::string(path.row ? local_of(path.row)->name : "elements"));
             cpp::Expr const list = value(*path.list);
-            std::vector parts{path.is_written ? list : cpp::call("std::as_const", {list})};
-            if (path.row)
-                parts.push_back(value(*path.row));
-            made.push_back(cpp::declare("janus::Hoisted", name, cpp::construct("", parts)));
-            made.back().braced = true;
+            made.push_back({name,
+                            path.is_written ? list : cpp::call("std::as_const", {list}),
+                            path.row ? std::optional(value(*path.row)) : std::nullopt,
+                            {}});
         }
         hoisted_[element].list = name;
     }
@@ -155,8 +222,7 @@ Body::Stmts Body::hoist(Computation const& iteration, bool also_to_read)
 }
 
 /// Of elements at the loop's own variable, or at one that never changes.
-void Body::prove_bounds(For& loop, Computation const& iteration, cpp::Expr const& positions,
-                        TightLoop& tight)
+void Body::prove_bounds(For& loop, Computation const& iteration, TightLoop& tight)
 {
     std::set<std::pair<std::string, Local const*>> proved;
     for (Index const* element : iteration.elements) {
@@ -171,8 +237,8 @@ void Body::prove_bounds(For& loop, Computation const& iteration, cpp::Expr const
         Hoisted& hoisted = hoisted_[element];
         hoisted.in_bounds = tight.in_bounds;
         if (proved.emplace(hoisted.list, at).second)
-            tight.proofs.push_back(cpp::method(cpp::name(hoisted.list), counts ? "has_all" : "has",
-                                               {counts ? positions : value(*element->index)}));
+            std::ranges::find(tight.lists, hoisted.list, &HoistedList::name)
+                ->indices.push_back(counts ? std::nullopt : std::optional(value(*element->index)));
     }
 }
 
@@ -185,17 +251,80 @@ cpp::Expr Body::hoisted_element(Index const& element, std::string access, cpp::E
     return cpp::method(cpp::name(hoisted.list), std::move(access), std::move(arguments));
 }
 
+/// Returns the call of `janus::run_strip` that replaces a range-for loop over one strip.
+cpp::Stmt Body::run_strip(cpp::Stmt loop, TightLoop const& tight)
+{
+    cpp::Lambda body;
+    body.body = std::move(loop.body);
+    if (loop.name.starts_with('[')) { // A structured binding cannot be a parameter.
+        std::string const item = names_.make_for_outer_scope("item");
+        body.body.insert(body.body.begin(), cpp::declare(loop.type, loop.name, cpp::name(item)));
+        loop.name = item;
+    }
+    replace_jumps_by_returns(body.body);
+    body.captures = outlined_captures(tight.constants, body.body);
+    body.parameters.push_back({loop.type, loop.name});
+    std::vector<cpp::Expr> variables;
+    for (HoistedList const& list : tight.lists) {
+        body.parameters.push_back({"auto&", list.name});
+        std::vector parts{list.list};
+        if (list.row)
+            parts.push_back(*list.row);
+        for (auto const& index : list.indices)
+            parts.push_back(index.value_or(cpp::name("janus::loop_counter")));
+        variables.push_back(
+            cpp::call(list.row ? "janus::hoist_row" : "janus::hoist", std::move(parts)));
+    }
+    for (PromotedNumber const& number : tight.numbers) {
+        body.parameters.push_back({number.type + "&", number.name});
+        variables.push_back(cpp::call("janus::promote", {number.variable}));
+    }
+    if (!tight.in_bounds.empty())
+        body.parameters.push_back({"bool", tight.in_bounds});
+    variables.insert(variables.begin(), {cpp::name(tight.strips), cpp::lambda(std::move(body))});
+    cpp::Stmt made = cpp::expression(cpp::call("janus::run_strip", std::move(variables)));
+    made.span = loop.span;
+    return made;
+}
+
+/// Returns the declarations of the hoisted lists followed by the loop. This form serves the loops
+/// that `janus::run_strip` cannot run, because they have no strips or may leave the function.
+Body::Stmts Body::with_hoisted_lists(cpp::Stmt loop, TightLoop const& tight)
+{
+    Stmts made;
+    std::vector<cpp::Expr> checks;
+    for (HoistedList const& list : tight.lists) {
+        std::vector parts{list.list};
+        if (list.row)
+            parts.push_back(*list.row);
+        made.push_back(cpp::declare("janus::Hoisted", list.name, cpp::construct("", parts)));
+        made.back().braced = true;
+        for (auto const& index : list.indices)
+            checks.push_back(cpp::method(cpp::name(list.name), index ? "has" : "has_all",
+                                         {index ? *index : *tight.positions}));
+    }
+    loop.unrolled = !tight.strips.empty() || !checks.empty();
+    if (!checks.empty()) {
+        std::string const checked = names_.make_for_outer_scope("all_in_bounds");
+        made.push_back(cpp::declare("bool const", checked, all_of(std::move(checks))));
+        cpp::Lambda body{{"&"}, {{"bool", tight.in_bounds}}, {}, false, {std::move(loop)}};
+        loop = cpp::expression(
+            cpp::call("janus::versioned", {cpp::name(checked), cpp::lambda(std::move(body))}));
+    }
+    made.push_back(std::move(loop));
+    if (!tight.is_outlined)
+        return made;
+    cpp::Lambda lambda;
+    lambda.captures = outlined_captures(tight.constants, made);
+    lambda.body = std::move(made);
+    return {cpp::expression(cpp::call("janus::outlined", {cpp::lambda(std::move(lambda))}))};
+}
+
 void Body::add_loop(cpp::Stmt made, TightLoop tight)
 {
-    std::string const proved = tight.proofs.empty() ? "" : names_.make_for_outer_scope("proved");
-    names_.close();
-    hoisted_.clear();
-    for (auto& [local, outside] : tight.copied)
-        locals_[local] = std::move(outside);
-    if (tight.strips.empty() && tight.hoists.empty())
-        return add(std::move(made));
     cpp::Stmt outer = cpp::statement(cpp::StmtKind::block);
-    if (!tight.strips.empty()) {
+    bool const in_strips = !tight.strips.empty();
+    if (in_strips) {
         cpp::Expr const strips = cpp::name(tight.strips);
         cpp::Expr items = std::exchange(made.value, cpp::method(strips, "next", {}));
         outer.kind = cpp::StmtKind::count;
@@ -205,25 +334,17 @@ void Body::add_loop(cpp::Stmt made, TightLoop tight)
         outer.value = cpp::method(strips, "remain", {});
         outer.body.push_back(await_turn());
     }
-    made.span = pending_.span;
-    made.unrolled = !tight.strips.empty() || !tight.proofs.empty();
-    if (!tight.proofs.empty()) {
-        tight.hoists.push_back(cpp::declare("bool const", proved, all_of(std::move(tight.proofs))));
-        cpp::Lambda loop{{"&"}, {{"bool", tight.in_bounds}}, {}, false, {std::move(made)}};
-        made = cpp::expression(
-            cpp::call("janus::versioned", {cpp::name(proved), cpp::lambda(std::move(loop))}));
-    }
-    Stmts inside = std::move(tight.hoists);
-    inside.push_back(std::move(made));
-    std::ranges::move(tight.write_backs, std::back_inserter(inside));
-    if (!tight.captures.empty()) {
-        cpp::Lambda lambda;
-        lambda.captures = std::move(tight.captures);
-        lambda.body = std::exchange(inside, {});
-        inside.push_back(
-            cpp::expression(cpp::call("janus::outlined", {cpp::lambda(std::move(lambda))})));
-    }
-    std::move(inside.begin(), inside.end(), std::back_inserter(outer.body));
+    if (in_strips || !tight.lists.empty())
+        made.span = pending_.span;
+    if (in_strips && tight.is_outlined)
+        outer.body.push_back(run_strip(std::move(made), tight));
+    else
+        std::ranges::move(with_hoisted_lists(std::move(made), tight),
+                          std::back_inserter(outer.body));
+    names_.close();
+    hoisted_.clear();
+    for (auto& [local, outside] : tight.copied)
+        locals_[local] = std::move(outside);
     add(std::move(outer.body.size() == 1 ? outer.body[0] : outer));
 }
 

@@ -123,7 +123,8 @@ private:
         made.name = "handle";
         made.result = waits_ ? "janus::Task<>" : "void";
         if (waits_)
-            made.comments.push_back("// Some arm waits; those that do not leave nothing to await.");
+            made.comments.push_back("// Returns the task of the matching arm, or an empty task if "
+                                    "that arm never waits.");
         LocalNames names = names_around(module_, &actor_);
         names.open();
         std::string const message = names.make("message");
@@ -148,7 +149,7 @@ private:
         made.name = "handle";
         waits_ = actor_.message_suspends;
         made.result = waits_ ? "janus::Task<std::int64_t>" : "std::int64_t";
-        made.comments.push_back("// Anything but 0 stops the actor.");
+        made.comments.push_back("// Handles one message. A result other than 0 stops the actor.");
         made.place = actor_.message_body->span.begin;
         made.written = actor_.message_body->span;
         TypeRef const result = actor_.stop_code;
@@ -173,7 +174,8 @@ private:
         made.result = actor_.after_suspends ? "janus::Task<>" : "void";
         made.place = actor_.after_body->span.begin;
         made.written = actor_.after_body->span;
-        made.comments.push_back("// after");
+        made.comments.push_back(
+            "// The `after` clause, which runs when no message arrives in time.");
         Body body(module_, names, {nullptr, actor_.after_suspends, true, &actor_});
         bind_members(module_, actor_, body);
         made.body = body.lower(*actor_.after_body);

@@ -135,10 +135,23 @@ private:
         return made;
     }
 
+    /// Returns the comments above a field or case, and the comment at the end of its line.
+    cpp::Lines comments_of(Span member)
+    {
+        if (member.empty() || member.file != module_.module.file)
+            return {};
+        Comments& comments = module_.comments;
+        cpp::Lines lines = comments.take(comments.gap_before(member.begin), member.begin);
+        if (std::string trailing = comments.take_trailing(member.end); !trailing.empty())
+            lines.push_back(std::move(trailing));
+        return lines;
+    }
+
     cpp::Field field(Field const& declared, NameSet const& siblings)
     {
         module_.place = declared.span;
         cpp::Field made;
+        made.doc = comments_of(declared.span);
         made.name = module_.field(declared);
         made.stored_name = std::string(declared.name);
         made.type = field_type(module_, declared);
@@ -154,6 +167,8 @@ private:
     cpp::Case variant(Case const& declared, Variants const& owner)
     {
         cpp::Case made;
+        if (!owner.payload_free)
+            made.doc = comments_of(declared.span);
         made.name = case_name(declared, owner);
         made.stored_name = std::string(declared.name);
         made.stored_as = std::string(declared.stored_as);

@@ -260,6 +260,18 @@ std::string snake_case(std::string_view name)
     return spell_name(spelled.empty() ? "value" : spelled);
 }
 
+std::string temporary_name(std::string_view owner, std::string_view role)
+{
+    owner.remove_prefix(owner.rfind('.') + 1); // npos + 1 is 0
+    // The fields of a tuple payload are called "0", "1" and so on, which cannot begin a C++ name.
+    if (owner.empty() || std::isalpha(static_cast<unsigned char>(owner[0])) == 0)
+        return std::string(role);
+    std::string name = snake_case(owner);
+    if (!name.ends_with('_'))
+        name += '_';
+    return name.append(role);
+}
+
 void LocalNames::close()
 {
     for (std::size_t at = scopes_.back(); at < taken_.size(); ++at)

@@ -22,6 +22,10 @@ std::string spell_namespace(std::string_view module_path);
 /// A name to call a thing of this type by, as a prefix: "Task[Order]" gives "task".
 std::string snake_case(std::string_view name);
 
+/// Returns a name for a temporary that belongs to `owner`, a function or a message case. For
+/// example, "http.get" and "task" give "get_task". Returns `role` alone if `owner` has no name.
+std::string temporary_name(std::string_view owner, std::string_view role);
+
 /// The names in use inside one function, in nested scopes. A name taken by an enclosing scope comes
 /// out as `name_2`, `name_3`; those of a closed scope are free again.
 class LocalNames {
