@@ -1,5 +1,6 @@
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/call.hpp"
 
+#include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/local_usage.hpp"
 #include "lowering/values/written_order.hpp"
@@ -33,13 +34,13 @@ std::string_view name_hint(Expr const& expression)
     }
 }
 
-Body::ResultVariable Body::take_result_variable()
+ResultVariable Calls::take_result_variable()
 {
-    return {std::exchange(result_name_, {}), std::exchange(result_type_, {}), {}};
+    return {std::exchange(body_.result_name, {}), std::exchange(body_.result_type, {}), {}};
 }
 
-cpp::Expr Body::awaited(cpp::Expr operand, std::string const& type, AwaitNames const& hints,
-                        TypeRef result, ResultVariable const& wanted)
+cpp::Expr Calls::awaited(cpp::Expr operand, std::string const& type, AwaitNames const& hints,
+                         TypeRef result, ResultVariable const& wanted)
 {
     std::string const name = wanted.task.empty() ? names_.make(hints.awaitable) : wanted.task;
     add(cpp::declare(type, name, std::move(operand)));
@@ -59,9 +60,7 @@ cpp::Expr Body::awaited(cpp::Expr operand, std::string const& type, AwaitNames c
     return cpp::name(temporary(hints.result, result, await));
 }
 
-/// The code of a closure that waits stands inside the task it is given to, so it must not use the
-/// name of that task.
-void Body::name_task(Call const& call, ResultVariable& wanted)
+void Calls::name_task(Call const& call, ResultVariable& wanted)
 {
     auto const waits_inside = [](Expr const* argument) {
         return argument->kind == ExprKind::closure && as<Closure>(*argument).function->suspends;
@@ -71,8 +70,8 @@ void Body::name_task(Call const& call, ResultVariable& wanted)
         wanted.task = names_.make(AwaitNames::of_call(call.function->name).awaitable);
 }
 
-std::vector<Body::Operand> Body::arguments_of(Function const& function,
-                                              std::span<Expr* const> arguments) const
+std::vector<Operand> Calls::arguments_of(Function const& function,
+                                         std::span<Expr* const> arguments) const
 {
     bool const by_value = function.suspends || function.kind == FunctionKind::actor_method;
     bool const foreign = function.kind == FunctionKind::extern_;
@@ -95,7 +94,7 @@ std::vector<Body::Operand> Body::arguments_of(Function const& function,
     return wanted;
 }
 
-std::string Body::type_arguments(std::span<TypeRef const> arguments) const
+std::string Calls::type_arguments(std::span<TypeRef const> arguments) const
 {
     std::string text;
     for (TypeRef argument : arguments)
@@ -130,11 +129,11 @@ bool is_result_of_void(TypeRef type)
 
 } // namespace
 
-cpp::Expr Body::call(Expr& expression)
+cpp::Expr Calls::call(Expr& expression)
 {
     auto& made = as<Call>(expression);
     Function& function = *made.function;
-    if (auto fused = pipeline(made))
+    if (auto fused = parts_.pipelines.pipeline(made))
         return std::move(*fused);
     bool const runtime = function.kind == FunctionKind::builtin || !function.cpp_name.empty();
     if (runtime && !function.suspends && is_result_of_void(made.type) &&
@@ -147,8 +146,8 @@ cpp::Expr Body::call(Expr& expression)
     cpp::Expr callee;
     if (function.kind == FunctionKind::actor_method) {
         callee = cpp::name(module_.names.member(&function) + type_arguments(made.type_arguments));
-        if (!actor_object_.empty())
-            callee = cpp::arrow(cpp::name(actor_object_), callee.text);
+        if (!body_.actor_object.empty())
+            callee = cpp::arrow(cpp::name(body_.actor_object), callee.text);
     } else if (!is_trait_method(function)) {
         callee = cpp::name(module_.spell(function) + type_arguments(all_type_arguments(made)));
     } else {
@@ -168,10 +167,8 @@ cpp::Expr Body::call(Expr& expression)
                    AwaitNames::of_call(function.name), function_result(made), wanted);
 }
 
-/// Functions given to parameters of this kind, as what they are in Janus: C++ gives each lambda a
-/// type of its own.
-void Body::annotate_function_types(Call const& call, TypeKind wanted,
-                                   std::vector<cpp::Expr>& parts) const
+void Calls::annotate_function_types(Call const& call, TypeKind wanted,
+                                    std::vector<cpp::Expr>& parts) const
 {
     for (std::size_t i = 0; i < parts.size() && i < call.function->parameters.size(); ++i) {
         Expr const& argument = *call.arguments[i];
@@ -187,8 +184,7 @@ void Body::annotate_function_types(Call const& call, TypeKind wanted,
     }
 }
 
-/// Named arguments may be written in another order than the parameters have.
-std::vector<cpp::Expr> Body::in_written_order(Call& call)
+std::vector<cpp::Expr> Calls::in_written_order(Call& call)
 {
     auto const wanted = arguments_of(*call.function, call.arguments);
     std::uint32_t last = 0;
@@ -200,7 +196,7 @@ std::vector<cpp::Expr> Body::in_written_order(Call& call)
         last = argument->span.begin;
     }
     if (in_order) {
-        auto parts = operands(wanted, Order::unspecified, &call);
+        auto parts = operands(wanted, OperandOrder::unspecified, &call);
         // Among overloads C++ prefers a template for any type.
         if (module_.names.is_overloaded(call.function))
             annotate_function_types(call, TypeKind::function, parts);
@@ -210,15 +206,14 @@ std::vector<cpp::Expr> Body::in_written_order(Call& call)
     std::vector<Operand> written;
     for (std::size_t const at : order)
         written.push_back(wanted[at]);
-    auto made = operands(written, Order::unspecified, &call);
+    auto made = operands(written, OperandOrder::unspecified, &call);
     std::vector<cpp::Expr> arguments(made.size());
     for (std::size_t next = 0; next < order.size(); ++next)
         arguments[order[next]] = std::move(made[next]);
     return arguments;
 }
 
-/// A `&dyn` calls a static function of its trait, and a type parameter one of its `janus::Impl`.
-std::string Body::trait_method(Call const& call) const
+std::string Calls::trait_method(Call const& call) const
 {
     std::string const& name = module_.names.simple(call.function);
     TypeRef const self = call.static_owner ? call.static_owner : call.arguments[0]->type;
@@ -229,9 +224,7 @@ std::string Body::trait_method(Call const& call) const
            type_arguments(call.type_arguments);
 }
 
-/// The name of a function of the runtime or of C++. `<>` stands for a type that only the call
-/// names.
-std::string Body::foreign_name(Function const& function, std::span<TypeRef const> types) const
+std::string Calls::foreign_name(Function const& function, std::span<TypeRef const> types) const
 {
     std::string name =
         function.cpp_name.empty() ? std::string(function.name) : module_.spell_function(function);
@@ -240,7 +233,7 @@ std::string Body::foreign_name(Function const& function, std::span<TypeRef const
     return name;
 }
 
-TypeRef Body::function_result(Call const& call) const
+TypeRef Calls::function_result(Call const& call) const
 {
     return call.type && call.type->kind != TypeKind::never ? call.type : call.function->result;
 }
@@ -263,9 +256,8 @@ static void spread_functions(Call const& call, std::vector<cpp::Expr>& parts)
     }
 }
 
-/// `List.new()`, `Channel[T].buffered(3)`.
-cpp::Expr Body::static_builtin(Call const& made, std::string const& name,
-                               std::vector<cpp::Expr> arguments) const
+cpp::Expr Calls::static_builtin(Call const& made, std::string const& name,
+                                std::vector<cpp::Expr> arguments) const
 {
     std::string const type = module_.spell(made.static_owner ? made.static_owner : made.type);
     if (name == "new" || name == "init")
@@ -280,12 +272,12 @@ bool is_reply_method(Function const& function, std::string_view name)
            function.owner->structure->name == "Reply";
 }
 
-cpp::Expr Body::call_builtin(Expr& expression)
+cpp::Expr Calls::call_builtin(Expr& expression)
 {
     auto& made = as<Call>(expression);
     Function& function = *made.function;
     if (is_reply_method(function, "send"))
-        return send_reply(made);
+        return parts_.intrinsics.send_reply(made);
     ResultVariable wanted = take_result_variable();
     name_task(made, wanted);
     std::string const name = foreign_name(function, made.type_arguments);
@@ -298,7 +290,7 @@ cpp::Expr Body::call_builtin(Expr& expression)
         bool const changed = (receiver && function.mutates_self) || borrows(function, i);
         wanted_operands.push_back({made.arguments[i], use, receiver, changed});
     }
-    auto parts = operands(wanted_operands, Order::unspecified, &made);
+    auto parts = operands(wanted_operands, OperandOrder::unspecified, &made);
     annotate_function_types(made, TypeKind::parameter, parts); // of what `fold` begins with
     spread_functions(made, parts);
     if (made.in_parallel)
@@ -338,8 +330,7 @@ cpp::Expr Body::call_builtin(Expr& expression)
                    wanted);
 }
 
-/// A call of C++ that blocks its thread, on another one.
-cpp::Expr Body::blocking_call(std::string const& function, std::vector<cpp::Expr> arguments)
+cpp::Expr Calls::blocking_call(std::string const& function, std::vector<cpp::Expr> arguments)
 {
     cpp::Lambda call;
     call.parameters.push_back({"auto&...", "given", false});
@@ -348,7 +339,7 @@ cpp::Expr Body::blocking_call(std::string const& function, std::vector<cpp::Expr
     return cpp::call("janus::spawn_blocking_with", std::move(arguments));
 }
 
-cpp::Expr Body::call_value(Expr& expression)
+cpp::Expr Calls::call_value(Expr& expression)
 {
     auto& made = as<CallValue>(expression);
     ResultVariable const wanted = take_result_variable();
@@ -358,7 +349,7 @@ cpp::Expr Body::call_value(Expr& expression)
         bool const is_place = borrowed || made.arguments[i]->type->kind == TypeKind::dyn;
         list.push_back({made.arguments[i], borrowed ? use_read : use_store, is_place, borrowed});
     }
-    auto parts = operands(list, Order::unspecified, &made);
+    auto parts = operands(list, OperandOrder::unspecified, &made);
     cpp::Expr const callee = parts[0];
     parts.erase(parts.begin());
     cpp::Expr called = cpp::call(callee, std::move(parts));
@@ -368,7 +359,7 @@ cpp::Expr Body::call_value(Expr& expression)
                    expression.type, wanted);
 }
 
-cpp::Expr Body::function_value(Expr& expression)
+cpp::Expr Calls::function_value(Expr& expression)
 {
     auto& made = as<FunctionRef>(expression);
     Function& function = *made.function;

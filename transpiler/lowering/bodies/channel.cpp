@@ -1,18 +1,18 @@
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/channel.hpp"
 
+#include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 
 namespace janus::lowering {
 
 using namespace semantics;
 
-/// `for v in channel`: until it is closed and empty.
-void Body::for_channel(For& loop)
+void Channels::for_channel(For& loop)
 {
     cpp::Expr const channel =
         may_change<Stmt>(loop, *loop.iterable)
             ? cpp::name(temporary("channel", loop.iterable->type, value(*loop.iterable)))
-            : through_local(*loop.iterable, "channel");
+            : parts_.targets.through_local(*loop.iterable, "channel");
     TypeRef const element = loop.iterable->type->arguments[0];
     cpp::Stmt made = cpp::statement(cpp::StmtKind::loop);
     made.body = block_of([&] {
@@ -26,14 +26,14 @@ void Body::for_channel(For& loop)
         leave_loop.push_back(cpp::statement(cpp::StmtKind::break_));
         add(cpp::if_(cpp::method(cpp::name(received), "is_error", {}), std::move(leave_loop)));
         Bindings bindings;
-        test(*loop.pattern, cpp::prefix("*", cpp::name(received)), bindings);
-        declare_bindings(bindings, true, usage_);
-        add_all(loop_body(loop, *loop.body));
+        parts_.patterns.test(*loop.pattern, cpp::prefix("*", cpp::name(received)), bindings);
+        parts_.matches.declare_bindings(bindings, true, body_.usage);
+        add_all(parts_.loops.loop_body(loop, *loop.body));
     });
     add(std::move(made));
 }
 
-std::string Body::select_operation(SelectCase& one, bool may_be_moved)
+std::string Channels::select_operation(SelectCase& one, bool may_be_moved)
 {
     cpp::Expr channel = value(*one.channel);
     // A case does not keep its channel alive.
@@ -49,23 +49,23 @@ std::string Body::select_operation(SelectCase& one, bool may_be_moved)
     return name;
 }
 
-Body::Stmts Body::select_body(SelectCase& one, std::string const& operation, Target const& target)
+Stmts Channels::select_body(SelectCase& one, std::string const& operation, Target const& target)
 {
     Bindings bindings;
     if (one.local)
         bindings.locals.emplace_back(one.local, cpp::method(cpp::name(operation), "take", {}));
     return block_of([&] {
-        declare_bindings(bindings, true, usage_);
-        fresh_scope_ = true;
+        parts_.matches.declare_bindings(bindings, true, body_.usage);
+        body_.fresh_scope = true;
         into(*one.body, target);
     });
 }
 
-void Body::select(Expr& expression, Target const& target)
+void Channels::select(Expr& expression, Target const& target)
 {
     auto& made = as<Select>(expression);
     bool const valued = !is_void(expression.type) && target.kind != Target::Kind::discard;
-    Target const branch = valued ? declare_first(target) : Target{};
+    Target const branch = valued ? parts_.targets.declare_first(target) : Target{};
     // Values held by the cases end with the statement.
     cpp::Stmt scope = cpp::statement(cpp::StmtKind::block);
     scope.body = block_of([&] { select_inside(made, branch); });
@@ -73,10 +73,10 @@ void Body::select(Expr& expression, Target const& target)
     if (expression.type->kind == TypeKind::never)
         add(cpp::expression(cpp::call("janus::reached_unreachable", {})));
     else if (!valued)
-        finish_unit(target);
+        parts_.targets.finish_unit(target);
 }
 
-void Body::select_inside(Select& made, Target const& target)
+void Channels::select_inside(Select& made, Target const& target)
 {
     std::vector<std::string> operations;
     std::vector<cpp::Expr> given{cpp::call("std::source_location::current", {})};
@@ -93,7 +93,7 @@ void Body::select_inside(Select& made, Target const& target)
     }
     cpp::Expr timeout;
     if (made.timeout && !made.default_body)
-        timeout = milliseconds(*made.timeout);
+        timeout = parts_.intrinsics.milliseconds(*made.timeout);
     std::string const selecting = names_.make("selecting");
     cpp::Stmt declared =
         cpp::declare("janus::Selecting", selecting, cpp::construct("", std::move(given)));
@@ -111,11 +111,11 @@ void Body::select_inside(Select& made, Target const& target)
                        : cpp::declare("int const", chosen, std::move(waiting)));
     Stmts tail;
     if (made.default_body)
-        tail = into_block(*made.default_body, target);
+        tail = parts_.targets.into_block(*made.default_body, target);
     else if (made.timeout_body)
-        tail = into_block(*made.timeout_body, target);
+        tail = parts_.targets.into_block(*made.timeout_body, target);
     else
-        tail = into_block(*made.closed, target);
+        tail = parts_.targets.into_block(*made.closed, target);
     for (std::size_t at = made.cases.size(); at-- > 0;) {
         cpp::Expr is_it = cpp::binary("==", cpp::name(chosen),
                                       cpp::literal(std::to_string(at), cpp::Literal::number));

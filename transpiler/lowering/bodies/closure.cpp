@@ -1,5 +1,6 @@
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/closure.hpp"
 
+#include "lowering/bodies/body.hpp"
 #include "lowering/values/local_usage.hpp"
 #include "semantics/analyse/task_sharing.hpp"
 #include "semantics/program/walk.hpp"
@@ -72,7 +73,7 @@ bool is_own_value(Function const& function, Local const* itself)
 
 } // namespace
 
-Body::Captures Body::captures_of(Function& closure) const
+Closures::Captures Closures::captures_of(Function& closure) const
 {
     LocalUsage const usage = local_usage_in(*closure.body);
     Captures captures;
@@ -93,13 +94,13 @@ Body::Captures Body::captures_of(Function& closure) const
 
 /// Returns the C++ variable to capture for each local. In the guard of an arm, a name of the
 /// pattern stands for a part of the matched value, so it gets a variable first.
-Body::CapturedNames Body::name_captures(Captures const& captures, Closure const& closure)
+Closures::CapturedNames Closures::name_captures(Captures const& captures, Closure const& closure)
 {
     CapturedNames captured;
     for (Local const* local : captures.locals) {
         if (local->function == closure.function)
             continue;
-        cpp::Expr outside = spelled(*local, closure.span);
+        cpp::Expr outside = parts_.values.spelled(*local, closure.span);
         captured[local] = outside.kind == cpp::ExprKind::name
                               ? outside.text
                               : declare_temporary(names_.make_for_outer_scope(local->name),
@@ -108,7 +109,8 @@ Body::CapturedNames Body::name_captures(Captures const& captures, Closure const&
     return captured;
 }
 
-std::vector<cpp::Parameter> Body::closure_parameters(Function& function, Body& inner, bool by_value)
+std::vector<cpp::Parameter> Closures::closure_parameters(Function& function, Body& inner,
+                                                         bool by_value)
 {
     LocalUsage const usage = local_usage_in(*function.body);
     std::vector<cpp::Parameter> parameters;
@@ -127,8 +129,7 @@ std::vector<cpp::Parameter> Body::closure_parameters(Function& function, Body& i
     return parameters;
 }
 
-/// A function that uses variables which others change may only run where it was made.
-cpp::Expr Body::confined(Expr const& value, cpp::Expr function) const
+cpp::Expr Closures::confined(Expr const& value, cpp::Expr function) const
 {
     bool const is_closure = value.kind == ExprKind::closure;
     if (!(is_closure ? as<Closure>(value).confined : as<FunctionRef>(value).confined))
@@ -139,7 +140,7 @@ cpp::Expr Body::confined(Expr const& value, cpp::Expr function) const
                      {std::move(function)});
 }
 
-cpp::Expr Body::closure(Expr& expression)
+cpp::Expr Closures::closure(Expr& expression)
 {
     auto const& written = as<Closure>(expression);
     Function& function = *written.function;
@@ -151,10 +152,9 @@ cpp::Expr Body::closure(Expr& expression)
     names_.open();
     Body inner(module_, names_,
                {function.result, function.suspends, function.task_body, shape_.actor});
-    inner.locals_ = locals_;
-    inner.actor_object_ = actor_object_;
+    inner.inherit(body_.locals, body_.actor_object);
     if (captures.actor)
-        lambda.captures.push_back(actor_object_.empty() ? "this" : actor_object_);
+        lambda.captures.push_back(body_.actor_object.empty() ? "this" : body_.actor_object);
     Local const* itself = nullptr;
     for (Local const* local : captures.locals) {
         if (local->function == &function) {
@@ -162,7 +162,7 @@ cpp::Expr Body::closure(Expr& expression)
             continue;
         }
         lambda.captures.push_back(capture_text(written, *local, captured.at(local)));
-        if (spelled(*local, expression.span).kind != cpp::ExprKind::name)
+        if (parts_.values.spelled(*local, expression.span).kind != cpp::ExprKind::name)
             inner.bind(local, cpp::name(captured.at(local)));
     }
     lambda.parameters = closure_parameters(function, inner, function.suspends);
@@ -186,8 +186,7 @@ cpp::Expr Body::closure(Expr& expression)
                      : cpp::call("janus::Recursive", {std::move(made)});
 }
 
-/// A function that is told itself, as a value that may be kept.
-cpp::Expr Body::recursive(Local const& itself, cpp::Expr self_taking)
+cpp::Expr Closures::recursive(Local const& itself, cpp::Expr self_taking)
 {
     return cpp::call(module_.spell(itself.type) + "::recursive", {std::move(self_taking)});
 }
@@ -204,7 +203,7 @@ static std::string capture_parameter_type(ModuleContext const& module, Closure c
 
 /// The frame of a coroutine may outlive its lambda object, so the lambda must not capture. It takes
 /// the captured variables as its first parameters, and `janus::bind_coroutine` supplies them.
-cpp::Expr Body::suspending_closure(Closure const& written, Captures const& captures)
+cpp::Expr Closures::suspending_closure(Closure const& written, Captures const& captures)
 {
     Function& function = *written.function;
     CapturedNames const captured = name_captures(captures, written);
@@ -212,12 +211,11 @@ cpp::Expr Body::suspending_closure(Closure const& written, Captures const& captu
     std::vector<cpp::Expr> bound;
     names_.open();
     Body inner(module_, names_, {function.result, true, function.task_body, shape_.actor});
-    inner.locals_ = locals_;
+    std::string const actor = captures.actor ? names_.make("actor") : std::string();
+    inner.inherit(body_.locals, actor);
     if (captures.actor) {
-        inner.actor_object_ = names_.make("actor");
-        coroutine.parameters.push_back(
-            {module_.spell_class(*shape_.actor) + "*", inner.actor_object_, false});
-        bound.push_back(cpp::name(actor_object_.empty() ? "this" : actor_object_));
+        coroutine.parameters.push_back({module_.spell_class(*shape_.actor) + "*", actor, false});
+        bound.push_back(cpp::name(body_.actor_object.empty() ? "this" : body_.actor_object));
     }
     Local const* itself = nullptr;
     for (Local const* local : captures.locals) {

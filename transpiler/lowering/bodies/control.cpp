@@ -1,5 +1,6 @@
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/control.hpp"
 
+#include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "semantics/analyse/overlap.hpp"
 #include "semantics/program/places.hpp"
@@ -10,7 +11,7 @@ namespace janus::lowering {
 
 using namespace semantics;
 
-void Body::if_(Expr& expression, Target const& target)
+void ControlFlow::if_(Expr& expression, Target const& target)
 {
     auto& made = as<If>(expression);
     bool const valued = !is_void(expression.type) && target.kind != Target::Kind::discard;
@@ -19,25 +20,25 @@ void Body::if_(Expr& expression, Target const& target)
     cpp::Expr condition;
     if (made.pattern) {
         cpp::Expr const matched =
-            subject(*made.condition, snake_case(to_string(made.condition->type)));
-        test(*made.pattern, matched, bindings);
+            parts_.matches.subject(*made.condition, snake_case(to_string(made.condition->type)));
+        parts_.patterns.test(*made.pattern, matched, bindings);
         copy = is_mutable_place(*made.condition) || may_change(*made.then, *made.condition);
         condition = all_of(bindings.conditions);
     } else {
-        condition = operands({{made.condition, use_read}}, Order::unspecified)[0];
+        condition = operands({{made.condition, use_read}}, OperandOrder::unspecified)[0];
     }
-    Target const branch = valued ? declare_first(target) : target;
-    IntegerFacts::Mark const mark = facts_.mark();
+    Target const branch = valued ? parts_.targets.declare_first(target) : target;
+    IntegerFacts::Mark const mark = body_.facts.mark();
     if (!made.pattern)
-        facts_.learn(*made.condition, true);
-    Stmts then = arm_body(*made.then, bindings, copy, branch);
-    facts_.forget(mark);
+        body_.facts.learn(*made.condition, true);
+    Stmts then = parts_.matches.arm_body(*made.then, bindings, copy, branch);
+    body_.facts.forget(mark);
     if (!made.pattern)
-        facts_.learn(*made.condition, false);
+        body_.facts.learn(*made.condition, false);
     Stmts otherwise;
     if (made.otherwise)
-        otherwise = into_block(*made.otherwise, branch);
-    facts_.forget(mark);
+        otherwise = parts_.targets.into_block(*made.otherwise, branch);
+    body_.facts.forget(mark);
     if (then.empty() && !otherwise.empty()) {
         add(cpp::if_(cpp::negate(std::move(condition)), std::move(otherwise)));
         return;
@@ -45,33 +46,33 @@ void Body::if_(Expr& expression, Target const& target)
     add(cpp::if_(std::move(condition), std::move(then), std::move(otherwise)));
 }
 
-void Body::block(Expr& expression, Target const& target)
+void ControlFlow::block(Expr& expression, Target const& target)
 {
     auto& made = as<Block>(expression);
-    statements(made.statements, made.value, expression.span, target);
+    parts_.statements.statements(made.statements, made.value, expression.span, target);
     bool const falls_out =
         !made.value && expression.type && expression.type->kind == TypeKind::void_;
     if (falls_out && !(target.kind == Target::Kind::return_ && is_void(shape_.result)))
-        finish_unit(target);
+        parts_.targets.finish_unit(target);
 }
 
-void Body::throw_error(cpp::Expr error)
+void ControlFlow::throw_error(cpp::Expr error)
 {
     if (error.kind != cpp::ExprKind::construct || error.text != "janus::Error")
         error = cpp::construct("janus::Error", {std::move(error)});
     add(cpp::jump("throw", cpp::construct("janus::EscapedError", {std::move(error)})));
 }
 
-void Body::return_(Jump& jump)
+void ControlFlow::return_(Jump& jump)
 {
     Expr* given = jump.value;
     if (!given)
-        return leave();
+        return parts_.regions.leave();
     bool const fails =
         given->kind == ExprKind::convert && as<Convert>(*given).conversion == Conversion::fail;
     // An error tells where it was made.
-    if (fails && pending_.span.empty())
-        pending_.span = jump.span;
+    if (fails && body_.pending.span.empty())
+        body_.pending.span = jump.span;
     if (fails && shape_.throws_errors) {
         Expr* error = as<Convert>(*given).operand;
         if (error->kind == ExprKind::convert &&
@@ -82,7 +83,7 @@ void Body::return_(Jump& jump)
     if (is_void(shape_.result)) {
         into(*given, Target{});
         if (given->type->kind != TypeKind::never)
-            leave();
+            parts_.regions.leave();
         return;
     }
     Target target;
@@ -90,38 +91,39 @@ void Body::return_(Jump& jump)
     into(*given, target);
 }
 
-void Body::jump(Expr& expression)
+void ControlFlow::jump(Expr& expression)
 {
     auto& made = as<Jump>(expression);
     if (expression.kind == ExprKind::return_)
         return return_(made);
     bool const leaves = expression.kind == ExprKind::break_;
-    if (leave_loop(made))
+    if (parts_.regions.leave_loop(made))
         return;
-    if (loop_stack_.empty() || made.loop == loop_stack_.back()) {
+    if (body_.loop_stack.empty() || made.loop == body_.loop_stack.back()) {
         return add(cpp::statement(leaves ? cpp::StmtKind::break_ : cpp::StmtKind::continue_));
     }
-    std::string& label = leaves ? loops_[made.loop].end : loops_[made.loop].next;
+    std::string& label = leaves ? body_.loops[made.loop].end : body_.loops[made.loop].next;
     if (label.empty())
-        label = (leaves ? "leave_" : "next_") + std::to_string(++labels_);
+        label = (leaves ? "leave_" : "next_") + std::to_string(++body_.labels);
     add(cpp::go_to(label));
 }
 
-cpp::Expr Body::attempt(Expr& operand, std::string& name)
+cpp::Expr ControlFlow::attempt(Expr& operand, std::string& name)
 {
     cpp::Expr made = value(operand, use_take);
     bool const held = made.kind == cpp::ExprKind::name;
     if (held && made.parts.empty()) {
         name = made.text;
     } else if (made.kind == cpp::ExprKind::call && made.parts.size() == 2 &&
-               made.parts[0].text == "std::move" && temporaries_.contains(made.parts[1].text)) {
+               made.parts[0].text == "std::move" &&
+               body_.temporaries.contains(made.parts[1].text)) {
         name = made.parts[1].text;
     } else {
         name =
             temporary(temporary_name(name_hint(operand), "result"), operand.type, std::move(made));
     }
     TypeRef const content = operand.type->arguments[0];
-    bool const moves = temporaries_.contains(name) && !is_small(content) && !is_void(content);
+    bool const moves = body_.temporaries.contains(name) && !is_small(content) && !is_void(content);
     return cpp::prefix("*", moves ? cpp::move(cpp::name(name)) : cpp::name(name));
 }
 
@@ -131,34 +133,35 @@ static bool calls_janus(Expr const& expression)
     return expression.kind == ExprKind::call && as<Call>(expression).function->cpp_name.empty();
 }
 
-void Body::leave_with_error(Propagate const& propagate, std::string const& attempt)
+void ControlFlow::leave_with_error(Propagate const& propagate, std::string const& attempt)
 {
     TypeRef const result = shape_.result;
     cpp::Expr const outcome = cpp::name(attempt);
     bool const fallible = result && result->kind == TypeKind::result;
     // An error of the runtime gets its place here, and one that is thrown.
-    if ((!fallible || !calls_janus(*propagate.operand)) && pending_.span.empty())
-        pending_.span = propagate.span;
+    if ((!fallible || !calls_janus(*propagate.operand)) && body_.pending.span.empty())
+        body_.pending.span = propagate.span;
     if (!fallible)
         return throw_error(cpp::method(outcome, "error", {}));
     TypeRef const from = propagate.operand->type->arguments[1];
     TypeRef const to = result->arguments[1];
     if (from == to || to->kind == TypeKind::open_error) {
-        cpp::Expr const moved = temporaries_.contains(attempt) ? cpp::move(outcome) : outcome;
-        return leave(cpp::method(moved, "failure", {}));
+        cpp::Expr const moved = body_.temporaries.contains(attempt) ? cpp::move(outcome) : outcome;
+        return parts_.regions.leave(cpp::method(moved, "failure", {}));
     }
-    cpp::Expr error = widened_error(cpp::method(outcome, "error", {}), from, to, propagate.span);
-    leave(cpp::move(std::move(error)));
+    cpp::Expr error =
+        parts_.operators.widened_error(cpp::method(outcome, "error", {}), from, to, propagate.span);
+    parts_.regions.leave(cpp::move(std::move(error)));
 }
 
-cpp::Expr Body::propagate(Expr& expression, Use)
+cpp::Expr ControlFlow::propagate(Expr& expression, Use)
 {
     auto& made = as<Propagate>(expression);
     std::string name;
     cpp::Expr content = attempt(*made.operand, name);
     Stmts leaving = collected_separately([&] {
         if (made.option)
-            leave(none_result());
+            parts_.regions.leave(none_result());
         else
             leave_with_error(made, name);
     });
@@ -167,7 +170,7 @@ cpp::Expr Body::propagate(Expr& expression, Use)
     return is_void(expression.type) ? cpp::name("") : content;
 }
 
-cpp::Expr Body::none_result() const
+cpp::Expr ControlFlow::none_result() const
 {
     return shape_.coroutine ? cpp::construct(module_.spell(shape_.result), {})
                             : cpp::name("janus::none");
@@ -185,7 +188,7 @@ bool does_nothing(Expr& expression)
 
 } // namespace
 
-void Body::catch_(Expr& expression, Target const& target)
+void ControlFlow::catch_(Expr& expression, Target const& target)
 {
     auto& made = as<Catch>(expression);
     if (target.kind == Target::Kind::discard && does_nothing(*made.handler))
@@ -197,20 +200,21 @@ void Body::catch_(Expr& expression, Target const& target)
     bool const leaves = made.handler->type && made.handler->type->kind == TypeKind::never;
     bool const returns = target.kind == Target::Kind::return_;
     bool const chooses = valued && !leaves && !returns;
-    Target const branch = chooses ? declare_first(target) : target;
+    Target const branch = chooses ? parts_.targets.declare_first(target) : target;
     Bindings bindings;
     if (made.binding)
         bindings.locals.emplace_back(made.binding, cpp::method(cpp::name(name), "error", {}));
     Target const handler = valued && !leaves ? branch : Target{};
-    Stmts failure = arm_body(*made.handler, bindings, is_mutable_place(*made.operand), handler);
+    Stmts failure =
+        parts_.matches.arm_body(*made.handler, bindings, is_mutable_place(*made.operand), handler);
     cpp::Expr const failed = cpp::method(cpp::name(name), "is_error", {});
     if (!chooses) {
         if (!failure.empty())
             add(cpp::if_(failed, std::move(failure)));
         if (valued)
-            finish(content, expression, target);
+            parts_.targets.finish(content, expression, target);
         else
-            finish_unit(target);
+            parts_.targets.finish_unit(target);
         return;
     }
     Stmts success;
@@ -219,7 +223,7 @@ void Body::catch_(Expr& expression, Target const& target)
                  std::move(failure)));
 }
 
-void Body::coalesce(Expr& expression, Target const& target)
+void ControlFlow::coalesce(Expr& expression, Target const& target)
 {
     auto& made = as<Coalesce>(expression);
     if (target.kind == Target::Kind::discard && does_nothing(*made.otherwise))
@@ -228,9 +232,9 @@ void Body::coalesce(Expr& expression, Target const& target)
     cpp::Expr content = attempt(*made.operand, name);
     if (expression.type->kind == TypeKind::option && made.operand->type->kind == TypeKind::option &&
         made.operand->type == expression.type)
-        content = temporaries_.contains(name) ? cpp::move(cpp::name(name)) : cpp::name(name);
+        content = body_.temporaries.contains(name) ? cpp::move(cpp::name(name)) : cpp::name(name);
     if (target.kind == Target::Kind::discard) {
-        Stmts otherwise = into_block(*made.otherwise, target);
+        Stmts otherwise = parts_.targets.into_block(*made.otherwise, target);
         if (!otherwise.empty())
             add(cpp::if_(cpp::negate(cpp::name(name)), std::move(otherwise)));
         return;
@@ -239,14 +243,14 @@ void Body::coalesce(Expr& expression, Target const& target)
     std::string const missing =
         made.operand->type->kind == TypeKind::option ? "is_none" : "is_error";
     if (leaves || target.kind == Target::Kind::return_) {
-        Stmts otherwise = into_block(*made.otherwise, leaves ? Target{} : target);
+        Stmts otherwise = parts_.targets.into_block(*made.otherwise, leaves ? Target{} : target);
         add(cpp::if_(cpp::method(cpp::name(name), missing, {}), std::move(otherwise)));
-        return finish(content, expression, target);
+        return parts_.targets.finish(content, expression, target);
     }
-    Target const branch = declare_first(target);
+    Target const branch = parts_.targets.declare_first(target);
     Stmts success;
     success.push_back(cpp::assign(branch.place, content));
-    Stmts otherwise = into_block(*made.otherwise, branch);
+    Stmts otherwise = parts_.targets.into_block(*made.otherwise, branch);
     add(cpp::if_(cpp::name(name), std::move(success), std::move(otherwise)));
 }
 
@@ -268,15 +272,15 @@ static bool changes(Expr const& rest, Local const& content)
     });
 }
 
-void Body::option_chain(Expr& expression, Target const& target)
+void ControlFlow::option_chain(Expr& expression, Target const& target)
 {
     auto& made = as<OptionChain>(expression);
     cpp::Expr option;
     if (made.local->stands_for && changes(*made.body, *made.local)) {
         // The arguments of the method may change the option, so its content is looked up again.
-        save_indices(*made.operand);
-        option = place(*made.operand, Effect::none, Intent::read);
-        bind(made.local, place(*made.local->stands_for));
+        parts_.places.save_indices(*made.operand);
+        option = parts_.places.place(*made.operand, Effect::none, Intent::read);
+        bind(made.local, parts_.places.place(*made.local->stands_for));
     } else {
         std::string name;
         if (made.operand->kind == ExprKind::local && may_change(*made.body, *made.operand))
@@ -290,18 +294,18 @@ void Body::option_chain(Expr& expression, Target const& target)
     Target const branch = target.kind == Target::Kind::discard || is_void(expression.type)
                               ? Target{}
                               : option_target(target);
-    Stmts present = into_block(*made.body, branch);
+    Stmts present = parts_.targets.into_block(*made.body, branch);
     Stmts absent;
     if (target.kind == Target::Kind::assign)
         absent.push_back(cpp::assign(target.place, cpp::name("janus::none")));
     add(cpp::if_(cpp::method(option, "is_some", {}), std::move(present), std::move(absent)));
     if (target.kind == Target::Kind::return_)
-        leave(none_result());
+        parts_.regions.leave(none_result());
 }
 
-Target Body::option_target(Target const& target)
+Target ControlFlow::option_target(Target const& target)
 {
-    return target.kind == Target::Kind::return_ ? target : declare_first(target);
+    return target.kind == Target::Kind::return_ ? target : parts_.targets.declare_first(target);
 }
 
 } // namespace janus::lowering

@@ -1,5 +1,6 @@
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/intrinsic.hpp"
 
+#include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
 
@@ -55,13 +56,12 @@ cpp::Expr as_time(Expr const& given, cpp::Expr spelled, std::string_view unit)
     return duration ? spelled : cpp::call("janus::" + std::string(unit), {std::move(spelled)});
 }
 
-cpp::Expr Body::milliseconds(Expr& expression)
+cpp::Expr Intrinsics::milliseconds(Expr& expression)
 {
     return as_time(expression, value(expression, use_pass));
 }
 
-/// How a field of the actor's state is found in an older row.
-cpp::Expr Body::stored_key(std::string_view name) const
+cpp::Expr Intrinsics::stored_key(std::string_view name) const
 {
     for (Field const& field : shape_.actor->state)
         if (field.name == name && !field.stored_as.empty())
@@ -69,7 +69,7 @@ cpp::Expr Body::stored_key(std::string_view name) const
     return text_literal(name, false, false);
 }
 
-cpp::Expr Body::intrinsic(Expr& expression, Use)
+cpp::Expr Intrinsics::intrinsic(Expr& expression, Use)
 {
     auto& made = as<IntrinsicCall>(expression);
     switch (made.intrinsic) {
@@ -95,9 +95,10 @@ cpp::Expr Body::intrinsic(Expr& expression, Use)
     case Intrinsic::cluster_idle:
     case Intrinsic::cluster_run: {
         bool const idle = made.intrinsic == Intrinsic::cluster_idle;
-        return awaited(cpp::call(idle ? "janus::cluster::idle" : "janus::cluster::run", {}), "auto",
-                       AwaitNames::of_call(idle ? "idle" : "run"), expression.type,
-                       take_result_variable());
+        return parts_.calls.awaited(
+            cpp::call(idle ? "janus::cluster::idle" : "janus::cluster::run", {}), "auto",
+            AwaitNames::of_call(idle ? "idle" : "run"), expression.type,
+            parts_.calls.take_result_variable());
     }
     case Intrinsic::receive_message:
         return receive_message(expression);
@@ -106,13 +107,13 @@ cpp::Expr Body::intrinsic(Expr& expression, Use)
     case Intrinsic::unhandled:
         return cpp::call("janus::unhandled", {value(*made.arguments[0], use_read)});
     case Intrinsic::await_task: {
-        ResultVariable const wanted = take_result_variable();
+        ResultVariable const wanted = parts_.calls.take_result_variable();
         cpp::Expr const task =
-            operands({{made.arguments[0], use_read}}, Order::unspecified, &expression)[0];
-        return awaited(cpp::method(task, "join", {}), "auto",
-                       {temporary_name(name_hint(*made.arguments[0]), "join"),
-                        temporary_name(name_hint(*made.arguments[0]), "result")},
-                       expression.type, wanted);
+            operands({{made.arguments[0], use_read}}, OperandOrder::unspecified, &expression)[0];
+        return parts_.calls.awaited(cpp::method(task, "join", {}), "auto",
+                                    {temporary_name(name_hint(*made.arguments[0]), "join"),
+                                     temporary_name(name_hint(*made.arguments[0]), "result")},
+                                    expression.type, wanted);
     }
     case Intrinsic::supervisor_child:
     case Intrinsic::start_child:
@@ -126,7 +127,7 @@ cpp::Expr Body::intrinsic(Expr& expression, Use)
     }
 }
 
-cpp::Expr Body::library_call(IntrinsicCall& made)
+cpp::Expr Intrinsics::library_call(IntrinsicCall& made)
 {
     std::vector<Operand> wanted;
     for (Expr* argument : made.arguments) {
@@ -137,31 +138,31 @@ cpp::Expr Body::library_call(IntrinsicCall& made)
         wanted.push_back({argument, prints(made.intrinsic) && literal ? use_pass : use_read});
     }
     if (std::string_view const name = printer(made.intrinsic); !name.empty())
-        return cpp::call(std::string(name), operands(wanted, Order::unspecified, &made));
+        return cpp::call(std::string(name), operands(wanted, OperandOrder::unspecified, &made));
     switch (made.intrinsic) {
     case Intrinsic::cache_get:
-        return cached("get", operands(wanted, Order::unspecified));
+        return cached("get", operands(wanted, OperandOrder::unspecified));
     case Intrinsic::cache_put:
-        return cached("put", operands(wanted, Order::unspecified));
+        return cached("put", operands(wanted, OperandOrder::unspecified));
     case Intrinsic::cache_drop:
-        return cached("drop", operands(wanted, Order::unspecified));
+        return cached("drop", operands(wanted, OperandOrder::unspecified));
     case Intrinsic::format_text: {
-        auto parts = operands(wanted, Order::unspecified);
+        auto parts = operands(wanted, OperandOrder::unspecified);
         parts.push_back(text_literal(made.text, false, false));
         return cpp::call("janus::format_text", std::move(parts));
     }
     case Intrinsic::open_error: {
         std::vector<cpp::Expr> parts{text_literal(made.text, false, false)};
-        auto arguments = operands(wanted, Order::unspecified);
+        auto arguments = operands(wanted, OperandOrder::unspecified);
         if (!arguments.empty())
             parts.push_back(cpp::call("janus::concat", std::move(arguments)));
         return cpp::construct("janus::Error", std::move(parts));
     }
     case Intrinsic::flags_has:
-        return cpp::call("janus::flags_has", operands(wanted, Order::unspecified));
+        return cpp::call("janus::flags_has", operands(wanted, OperandOrder::unspecified));
     case Intrinsic::remind:
     case Intrinsic::forget: {
-        auto parts = operands(wanted, Order::unspecified);
+        auto parts = operands(wanted, OperandOrder::unspecified);
         for (std::size_t at = 1; at < parts.size(); ++at)
             parts[at] = as_time(*wanted[at].expression, parts[at]);
         bool const reminds = made.intrinsic == Intrinsic::remind;
@@ -171,16 +172,17 @@ cpp::Expr Body::library_call(IntrinsicCall& made)
         if (made.arguments[0]->kind == ExprKind::string)
             return cpp::method(cpp::name("old"), "has",
                                {stored_key(as<Text>(*made.arguments[0]).value)});
-        return cpp::method(cpp::name("old"), "has", operands(wanted, Order::unspecified));
+        return cpp::method(cpp::name("old"), "has", operands(wanted, OperandOrder::unspecified));
     case Intrinsic::old_field:
         return cpp::method(cpp::name("old"), "get<" + module_.spell(made.type) + ">",
                            {stored_key(made.text)});
     case Intrinsic::deactivate:
-        return cpp::call("janus::deactivate", operands(wanted, Order::unspecified));
+        return cpp::call("janus::deactivate", operands(wanted, OperandOrder::unspecified));
     case Intrinsic::whereis: {
         TypeRef const actor = made.type->arguments[0];
         std::string const message = module_.spell(actor->arguments[0]);
-        return cpp::call("janus::whereis<" + message + ">", operands(wanted, Order::unspecified));
+        return cpp::call("janus::whereis<" + message + ">",
+                         operands(wanted, OperandOrder::unspecified));
     }
     default:
         module_.unsupported(made.span, "this built-in function");
@@ -188,28 +190,26 @@ cpp::Expr Body::library_call(IntrinsicCall& made)
     }
 }
 
-cpp::Expr Body::cached(std::string_view function, std::vector<cpp::Expr> arguments) const
+cpp::Expr Intrinsics::cached(std::string_view function, std::vector<cpp::Expr> arguments) const
 {
     cpp::Expr cache = cpp::name(module_.names.cache(shape_.actor));
-    if (!actor_object_.empty())
-        cache = cpp::arrow(cpp::name(actor_object_), cache.text);
+    if (!body_.actor_object.empty())
+        cache = cpp::arrow(cpp::name(body_.actor_object), cache.text);
     return cpp::method(std::move(cache), std::string(function), std::move(arguments));
 }
 
-/// In a test the condition itself says most.
-std::string Body::assertion_text(IntrinsicCall const& made) const
+std::string Intrinsics::assertion_text(IntrinsicCall const& made) const
 {
     std::string const condition =
         module_.tests ? module_.text_of(made.arguments[0]->span) : std::string();
     return condition.empty() ? "assertion failed" : "assertion failed: " + condition;
 }
 
-/// In a test a failed comparison shows both sides.
-cpp::Expr Body::compared_assertion(IntrinsicCall& made, Binary& comparison)
+cpp::Expr Intrinsics::compared_assertion(IntrinsicCall& made, Binary& comparison)
 {
     module_.compares = true;
-    auto parts =
-        operands({{comparison.left, use_read}, {comparison.right, use_read}}, Order::unspecified);
+    auto parts = operands({{comparison.left, use_read}, {comparison.right, use_read}},
+                          OperandOrder::unspecified);
     auto const held = [&](cpp::Expr& part, Expr& operand, std::string_view hint) {
         bool const stays = part.kind == cpp::ExprKind::name && effect_of(operand) != Effect::any;
         if (!stays)
@@ -226,12 +226,13 @@ cpp::Expr Body::compared_assertion(IntrinsicCall& made, Binary& comparison)
                 cpp::call("janus::comparison_failed", {std::move(text), parts[0], parts[1]})));
         },
         made.span);
-    cpp::Expr holds = compute(comparison.op, parts[0], parts[1], comparison.left->type);
+    cpp::Expr holds =
+        parts_.operators.compute(comparison.op, parts[0], parts[1], comparison.left->type);
     add(cpp::if_(cpp::negate(std::move(holds)), std::move(failure)));
     return cpp::name("");
 }
 
-cpp::Expr Body::assertion(IntrinsicCall& made)
+cpp::Expr Intrinsics::assertion(IntrinsicCall& made)
 {
     if (module_.tests && made.arguments[0]->kind == ExprKind::binary)
         return compared_assertion(made, as<Binary>(*made.arguments[0]));
@@ -249,14 +250,14 @@ cpp::Expr Body::assertion(IntrinsicCall& made)
     return cpp::name("");
 }
 
-cpp::Expr Body::spawn(Expr& expression)
+cpp::Expr Intrinsics::spawn(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
-    ResultVariable const wanted = take_result_variable();
+    ResultVariable const wanted = parts_.calls.take_result_variable();
     std::vector<Operand> arguments;
     for (Expr* argument : made.arguments)
         arguments.push_back({argument, use_take});
-    auto parts = operands(arguments, Order::unspecified);
+    auto parts = operands(arguments, OperandOrder::unspecified);
     switch (made.intrinsic) {
     case Intrinsic::spawn_actor:
         return cpp::call("janus::spawn<" + module_.spell(*made.actor, made.type_arguments) + ">",
@@ -268,17 +269,16 @@ cpp::Expr Body::spawn(Expr& expression)
         return cpp::call("janus::activate<" + module_.spell(*made.actor, made.type_arguments) + ">",
                          std::move(parts));
     default:
-        return awaited(
+        return parts_.calls.awaited(
             cpp::call("janus::start<" + module_.spell(*made.supervisor) + ">", std::move(parts)),
             "auto", AwaitNames::of_call("start"), expression.type, wanted);
     }
 }
 
-/// Until the end of the block around it the message is the one being handled.
-cpp::Expr Body::receive_message(Expr& expression)
+cpp::Expr Intrinsics::receive_message(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
-    ResultVariable const result = take_result_variable();
+    ResultVariable const result = parts_.calls.take_result_variable();
     TypeRef const message = made.arguments.empty() ? made.type : made.type->arguments[0];
     std::string const inner = names_.make("inner");
     std::vector<cpp::Expr> time;
@@ -286,12 +286,12 @@ cpp::Expr Body::receive_message(Expr& expression)
         time.push_back(milliseconds(*made.arguments[0]));
     bool const limited = !time.empty();
     add(cpp::declare("janus::InnerReceive<" + module_.spell(message) + ">", inner));
-    return awaited(
+    return parts_.calls.awaited(
         cpp::method(cpp::name(inner), limited ? "message_for" : "message", std::move(time)), "auto",
         {"receiving", "received"}, expression.type, result);
 }
 
-cpp::Expr Body::send(Expr& expression)
+cpp::Expr Intrinsics::send(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
     std::vector<cpp::Expr> parts;
@@ -299,8 +299,8 @@ cpp::Expr Body::send(Expr& expression)
     for (Expr* argument : made.arguments)
         wanted.push_back({argument, argument == made.arguments.back() ? use_take : use_read});
     // A case travels as it is, without the variant around it.
-    bare_case_ = made.arguments.back();
-    parts = operands(wanted, Order::left_to_right);
+    body_.bare_case = made.arguments.back();
+    parts = operands(wanted, OperandOrder::left_to_right);
     if (made.intrinsic == Intrinsic::send_after) {
         parts[0] = as_time(*made.arguments[0], parts[0]);
         return cpp::call("janus::send_after", std::move(parts));
@@ -309,19 +309,20 @@ cpp::Expr Body::send(Expr& expression)
         return cpp::method(parts[0], "try_send", {parts[1]});
     if (!made.in_loop)
         return cpp::method(parts[0], "send", {parts[1]});
-    return awaited(cpp::method(parts[0], "send_when_room", {parts[1]}), "auto",
-                   {temporary_name(name_hint(*made.arguments[1]), "send")}, expression.type, {});
+    return parts_.calls.awaited(cpp::method(parts[0], "send_when_room", {parts[1]}), "auto",
+                                {temporary_name(name_hint(*made.arguments[1]), "send")},
+                                expression.type, {});
 }
 
-cpp::Expr Body::ask(Expr& expression)
+cpp::Expr Intrinsics::ask(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
-    ResultVariable const reply_value = take_result_variable();
+    ResultVariable const reply_value = parts_.calls.take_result_variable();
     std::vector<Operand> wanted{{made.arguments[0], use_read}, {made.arguments[1], use_take}};
     if (made.arguments.size() > 2 && made.arguments[2])
         wanted.push_back({made.arguments[2], use_pass});
-    bare_case_ = made.arguments[1];
-    auto parts = operands(wanted, Order::left_to_right);
+    body_.bare_case = made.arguments[1];
+    auto parts = operands(wanted, OperandOrder::left_to_right);
     std::vector<cpp::Expr> arguments{parts[1]};
     if (parts.size() > 2)
         arguments.push_back(as_time(*made.arguments[2], parts[2]));
@@ -330,12 +331,12 @@ cpp::Expr Body::ask(Expr& expression)
     bool const has_reply = message.kind == ExprKind::construct_case &&
                            as<ConstructCase>(message).case_->reply_field >= 0;
     std::string const content = has_reply ? module_.spell(expression.type->arguments[0]) : "void";
-    return awaited(cpp::method(parts[0], "ask", std::move(arguments)),
-                   "janus::Asking<" + content + ">", AwaitNames::of_request(name_hint(message)),
-                   expression.type, reply_value);
+    return parts_.calls.awaited(
+        cpp::method(parts[0], "ask", std::move(arguments)), "janus::Asking<" + content + ">",
+        AwaitNames::of_request(name_hint(message)), expression.type, reply_value);
 }
 
-cpp::Expr Body::log(Expr& expression)
+cpp::Expr Intrinsics::log(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
     std::vector<Operand> wanted{{made.arguments[0], use_pass}};
@@ -343,7 +344,7 @@ cpp::Expr Body::log(Expr& expression)
         wanted.push_back({made.arguments[i], use_read});
     TypeRef const type = made.arguments[0]->type;
     bool const text = type->kind == TypeKind::structure && type->structure->name == "String";
-    auto parts = operands(wanted, Order::unspecified, &made);
+    auto parts = operands(wanted, OperandOrder::unspecified, &made);
     std::vector<cpp::Expr> arguments{text ? parts[0] : cpp::call("janus::to_text", {parts[0]})};
     std::vector<cpp::Expr> fields;
     for (std::size_t i = 1; i < parts.size(); ++i) {
@@ -355,14 +356,14 @@ cpp::Expr Body::log(Expr& expression)
     return cpp::call("janus::log::" + std::string(made.text), std::move(arguments));
 }
 
-cpp::Expr Body::child(Expr& expression)
+cpp::Expr Intrinsics::child(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
-    ResultVariable const wanted = take_result_variable();
+    ResultVariable const wanted = parts_.calls.take_result_variable();
     bool const starts = made.intrinsic == Intrinsic::start_child;
     if (expression.type->kind == TypeKind::supervisor_ref && !starts) {
         auto parts = operands({{made.arguments[0], use_read}, {made.arguments[1], use_pass}},
-                              Order::unspecified);
+                              OperandOrder::unspecified);
         return cpp::method(parts[0], "supervisor", {parts[1]});
     }
     bool const computed = expression.type->kind == TypeKind::option;
@@ -374,7 +375,7 @@ cpp::Expr Body::child(Expr& expression)
     std::vector<Operand> list{{made.arguments[0], use_read}, {made.arguments[1], use_pass}};
     for (std::size_t i = 2; i < made.arguments.size(); ++i)
         list.push_back({made.arguments[i], use_take});
-    auto parts = operands(list, Order::unspecified);
+    auto parts = operands(list, OperandOrder::unspecified);
     cpp::Expr const supervisor = parts[0];
     parts.erase(parts.begin());
     std::string const name = (starts     ? "start_child<"
@@ -384,17 +385,16 @@ cpp::Expr Body::child(Expr& expression)
     cpp::Expr called = cpp::method(supervisor, name, std::move(parts));
     if (!starts)
         return called;
-    return awaited(std::move(called), "auto", AwaitNames::of_call("start_child"), expression.type,
-                   wanted);
+    return parts_.calls.awaited(std::move(called), "auto", AwaitNames::of_call("start_child"),
+                                expression.type, wanted);
 }
 
-/// `reply.send(…)`: what is sent says whether it is an answer or an error.
-cpp::Expr Body::send_reply(Call& made)
+cpp::Expr Intrinsics::send_reply(Call& made)
 {
     Expr& reply_value = *made.arguments[1];
     if (reply_value.type->kind == TypeKind::never) {
         auto parts = operands({{made.arguments[0], use_read, true}, {&reply_value, use_store}},
-                              Order::left_to_right);
+                              OperandOrder::left_to_right);
         return cpp::method(parts[0], "send", {parts[1]});
     }
     auto const* conversion =
@@ -406,7 +406,7 @@ cpp::Expr Body::send_reply(Call& made)
         }
         auto parts =
             operands({{made.arguments[0], use_read, true}, {conversion->operand, use_store}},
-                     Order::left_to_right);
+                     OperandOrder::left_to_right);
         return cpp::method(parts[0], "send", {parts[1]});
     }
     if (conversion && conversion->conversion == Conversion::fail) {
@@ -416,14 +416,14 @@ cpp::Expr Body::send_reply(Call& made)
             as<Convert>(*error).conversion == Conversion::error_widen)
             error = as<Convert>(*error).operand;
         auto parts = operands({{made.arguments[0], use_read, true}, {error, use_take}},
-                              Order::left_to_right);
+                              OperandOrder::left_to_right);
         return cpp::method(parts[0], "fail", {parts[1]});
     }
     Expr* outcome = &reply_value;
     if (conversion && conversion->conversion == Conversion::result_error)
         outcome = conversion->operand;
     std::string name;
-    cpp::Expr const content = attempt(*outcome, name);
+    cpp::Expr const content = parts_.control_flow.attempt(*outcome, name);
     cpp::Expr const reply = value(*made.arguments[0], use_read);
     std::vector<cpp::Expr> sent;
     if (!is_void(outcome->type->arguments[0]))

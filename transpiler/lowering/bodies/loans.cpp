@@ -1,7 +1,8 @@
 // Arguments that a call may change and that a plain C++ reference cannot carry. Each gets a loan,
 // which begins after all operands have been evaluated and ends right after the call.
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/loans.hpp"
 
+#include "lowering/bodies/parts.hpp"
 #include "semantics/analyse/overlap.hpp"
 #include "semantics/environment/dynamic_methods.hpp"
 #include "semantics/program/places.hpp"
@@ -10,7 +11,7 @@ namespace janus::lowering {
 
 using namespace semantics;
 
-bool Body::needs_loan(Expr const& call, Expr const& argument) const
+bool Loans::needs_loan(Expr const& call, Expr const& argument) const
 {
     Expr const* const place =
         semantics::arguments_of(call).empty() ? nullptr : lent_place(call, argument);
@@ -26,7 +27,7 @@ bool Body::needs_loan(Expr const& call, Expr const& argument) const
 }
 
 /// Declares the loan and returns its name.
-std::string Body::open_loan(std::string type, std::string_view hint, std::vector<cpp::Expr> parts)
+std::string Loans::open_loan(std::string type, std::string_view hint, std::vector<cpp::Expr> parts)
 {
     std::string const name = names_.make_for_outer_scope(hint);
     add(declaration(type, name, cpp::construct(type, std::move(parts))));
@@ -34,23 +35,24 @@ std::string Body::open_loan(std::string type, std::string_view hint, std::vector
     return name;
 }
 
-cpp::Expr Body::lend(Expr const& call, Expr& argument)
+cpp::Expr Loans::lend(Expr const& call, Expr& argument)
 {
     auto const content_of = [](std::string loan) { return cpp::prefix("*", cpp::name(loan)); };
     Expr& lent = const_cast<Expr&>(*lent_place(call, argument));
     Lending const lending = lending_of(module_.program, call, argument);
     cpp::Expr target =
         lending == Lending::direct
-            ? place(lent)
+            ? parts_.places.place(lent)
             : content_of(open_loan(lending == Lending::pinned ? "janus::Loan" : "janus::CopiedLoan",
-                                   "loan", {route(lent)}));
+                                   "loan", {parts_.places.route(lent)}));
     if (&lent == &argument)
         return target;
     if (argument.type->kind == TypeKind::dyn) {
         std::vector parts{std::move(target)};
         if (has_waiting_methods(argument.type))
             parts.push_back(cpp::name("true"));
-        return content_of(open_loan("janus::LentObject<" + trait_of(argument.type) + ", " +
+        return content_of(open_loan("janus::LentObject<" +
+                                        parts_.operators.trait_of(argument.type) + ", " +
                                         module_.spell(lent.type) + ">",
                                     "object", std::move(parts)));
     }
@@ -61,13 +63,13 @@ cpp::Expr Body::lend(Expr const& call, Expr& argument)
         for (replaced = &argument; viewed_by(*replaced) != &lent;)
             replaced = viewed_by(*replaced);
     }
-    evaluated_[replaced] = std::move(target);
+    body_.evaluated[replaced] = std::move(target);
     cpp::Expr slice = value(argument);
-    evaluated_.erase(replaced);
+    body_.evaluated.erase(replaced);
     return slice;
 }
 
-cpp::Expr Body::end_loans(Expr const& call, cpp::Expr called)
+cpp::Expr Loans::end_loans(Expr const& call, cpp::Expr called)
 {
     std::vector<std::string> const loans = std::exchange(open_loans_, {});
     if (loans.empty())
@@ -77,7 +79,7 @@ cpp::Expr Body::end_loans(Expr const& call, cpp::Expr called)
         add(cpp::expression(std::exchange(called, cpp::name(""))));
     } else if (called.kind != cpp::ExprKind::name) {
         std::string const result = names_.make("result");
-        temporaries_.insert(result);
+        body_.temporaries.insert(result);
         add(cpp::declare("[[maybe_unused]] " + module_.spell(call.type), result,
                          std::exchange(called, cpp::name(result))));
     }

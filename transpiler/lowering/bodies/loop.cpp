@@ -1,5 +1,6 @@
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/loop.hpp"
 
+#include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
 #include "semantics/analyse/waits.hpp"
@@ -77,18 +78,17 @@ bool has_counted_loop(Expr& body)
 
 } // namespace
 
-/// Declares what counts the rounds of the loops in the body, and the body's own call.
-void Body::begin_turn(Expr& body)
+void Loops::begin_turn(Expr& body)
 {
     if (!shape_.coroutine || !(shape_.counts_calls || has_counted_loop(body)))
         return;
-    turn_ = names_.make("turn");
+    body_.turn = names_.make("turn");
     if (shape_.reductions) {
         cpp::Expr limit = cpp::literal(std::to_string(*shape_.reductions), cpp::Literal::number);
-        add(declaration("janus::LimitedTurn", turn_,
+        add(declaration("janus::LimitedTurn", body_.turn,
                         cpp::construct("janus::LimitedTurn", {std::move(limit)})));
     } else {
-        cpp::Stmt turn = cpp::declare("janus::FairTurn", turn_);
+        cpp::Stmt turn = cpp::declare("janus::FairTurn", body_.turn);
         turn.braced = true;
         add(std::move(turn));
     }
@@ -96,19 +96,19 @@ void Body::begin_turn(Expr& body)
         add(await_turn());
 }
 
-cpp::Stmt Body::await_turn() const
+cpp::Stmt Loops::await_turn() const
 {
-    return cpp::expression(cpp::prefix("co_await ", cpp::name(turn_)));
+    return cpp::expression(cpp::prefix("co_await ", cpp::name(body_.turn)));
 }
 
-std::vector<cpp::Stmt> Body::loop_body(Stmt& loop, Expr& body)
+std::vector<cpp::Stmt> Loops::loop_body(Stmt& loop, Expr& body)
 {
-    loop_stack_.push_back(&loop);
-    Stmts made = into_block(body, Target{});
-    loop_stack_.pop_back();
-    if (may_yield(loop) && !turn_.empty() && !is_strip_mined(loop))
+    body_.loop_stack.push_back(&loop);
+    Stmts made = parts_.targets.into_block(body, Target{});
+    body_.loop_stack.pop_back();
+    if (may_yield(loop) && !body_.turn.empty() && !parts_.tight_loops.is_strip_mined(loop))
         made.insert(made.begin(), await_turn());
-    std::string const& next = loops_[&loop].next;
+    std::string const& next = body_.loops[&loop].next;
     if (next.empty())
         return made;
     // The label must not be reached past the declarations of the body.
@@ -120,35 +120,35 @@ std::vector<cpp::Stmt> Body::loop_body(Stmt& loop, Expr& body)
     return labelled;
 }
 
-void Body::end_label(Stmt const& loop)
+void Loops::end_label(Stmt const& loop)
 {
-    if (std::string const& end = loops_[&loop].end; !end.empty())
+    if (std::string const& end = body_.loops[&loop].end; !end.empty())
         add(cpp::label(end));
 }
 
-void Body::while_(Stmt& statement)
+void Loops::while_(Stmt& statement)
 {
     auto& made = as<While>(statement);
     cpp::Expr condition = cpp::name("true");
     bool plain = true;
-    TightLoop tight = open_loop(statement);
+    TightLoop tight = parts_.tight_loops.open_loop(statement);
     bool const in_strips = !tight.strips.empty();
     Stmts body = block_of([&] {
         Bindings bindings;
         if (made.pattern) {
-            cpp::Expr const matched =
-                subject(*made.condition, snake_case(to_string(made.condition->type)));
-            test(*made.pattern, matched, bindings);
+            cpp::Expr const matched = parts_.matches.subject(
+                *made.condition, snake_case(to_string(made.condition->type)));
+            parts_.patterns.test(*made.pattern, matched, bindings);
             condition = all_of(bindings.conditions);
         } else if (made.condition) {
             condition = value(*made.condition, use_read);
         }
-        plain = out_->empty() && bindings.locals.empty() && !(in_strips && made.condition);
+        plain = body_.out->empty() && bindings.locals.empty() && !(in_strips && made.condition);
         if (!plain) {
             Stmts leave;
             leave.push_back(cpp::statement(cpp::StmtKind::break_));
             add(cpp::if_(cpp::negate(std::move(condition)), std::move(leave)));
-            declare_bindings(bindings, true, usage_);
+            parts_.matches.declare_bindings(bindings, true, body_.usage);
         }
         add_all(loop_body(statement, *made.body));
     });
@@ -163,7 +163,7 @@ void Body::while_(Stmt& statement)
         loop.value = cpp::name("janus::endless");
     }
     loop.body = std::move(body);
-    add_loop(std::move(loop), std::move(tight));
+    parts_.tight_loops.add_loop(std::move(loop), std::move(tight));
     bool const is_endless = !made.condition || (made.condition->kind == ExprKind::boolean &&
                                                 as<Integer>(*made.condition).low != 0);
     if (in_strips && is_endless && !breaks_out(*made.body))
@@ -171,21 +171,21 @@ void Body::while_(Stmt& statement)
     end_label(statement);
 }
 
-void Body::for_(Stmt& statement)
+void Loops::for_(Stmt& statement)
 {
     auto& made = as<For>(statement);
     if (receives(statement)) {
-        for_channel(made);
+        parts_.channels.for_channel(made);
         return end_label(statement);
     }
-    bool const counted =
-        made.iterable->kind == ExprKind::range && !is_strip_mined(made) && for_range(made);
+    bool const counted = made.iterable->kind == ExprKind::range &&
+                         !parts_.tight_loops.is_strip_mined(made) && for_range(made);
     if (!counted)
         for_each(made);
     end_label(statement);
 }
 
-bool Body::for_range(For& loop)
+bool Loops::for_range(For& loop)
 {
     auto& range = as<RangeValue>(*loop.iterable);
     bool const named = loop.pattern->kind == PatternKind::binding;
@@ -205,7 +205,8 @@ bool Body::for_range(For& loop)
         if (!negative && (last.high != 0 || last.low >= largest))
             return false;
     }
-    auto bounds = operands({{range.low, use_pass}, {range.high, use_pass}}, Order::unspecified);
+    auto bounds =
+        operands({{range.low, use_pass}, {range.high, use_pass}}, OperandOrder::unspecified);
     std::string const type = module_.spell(loop.pattern->type);
     cpp::Expr end = bounds[1];
     bool const is_invariant =
@@ -215,7 +216,7 @@ bool Body::for_range(For& loop)
         add(cpp::declare(type + " const", name, end));
         end = cpp::name(name);
     }
-    TightLoop tight = open_loop(
+    TightLoop tight = parts_.tight_loops.open_loop(
         loop, cpp::call((range.exclusive ? "janus::range_until<" : "janus::range<") + type + ">",
                         {bounds[0], end}));
     std::string const name = names_.take(local && !local->name.empty() ? local->name : "i");
@@ -225,17 +226,16 @@ bool Body::for_range(For& loop)
     made.first.push_back(cpp::declare(type, name, bounds[0]));
     made.value = cpp::binary(range.exclusive ? "<" : "<=", cpp::name(name), end);
     made.step.push_back(cpp::prefix("++", cpp::name(name)));
-    IntegerFacts::Mark const mark = facts_.mark();
+    IntegerFacts::Mark const mark = body_.facts.mark();
     if (local)
-        facts_.learn(*local, range);
+        body_.facts.learn(*local, range);
     made.body = loop_body(loop, *loop.body);
-    facts_.forget(mark);
-    add_loop(std::move(made), std::move(tight));
+    body_.facts.forget(mark);
+    parts_.tight_loops.add_loop(std::move(made), std::move(tight));
     return true;
 }
 
-/// The operand of a range-for: a local that stays as it is, or a value of its own.
-cpp::Expr Body::iterated(Expr& iterable, For& loop, bool is_viewed)
+cpp::Expr Loops::iterated(Expr& iterable, For& loop, bool is_viewed)
 {
     if (std::string const view = view_for(iterable, loop); !view.empty()) {
         std::vector<cpp::Expr> parts;
@@ -259,7 +259,7 @@ cpp::Expr Body::iterated(Expr& iterable, For& loop, bool is_viewed)
                          (place && is_snapshot && !analyse_iteration(loop));
     cpp::Expr made = value(iterable, {true, place && changes});
     if (is_slice && changes)
-        made = snapshot(iterable, std::move(made));
+        made = parts_.operands.snapshot(iterable, std::move(made));
     bool const fresh = iterable.kind == ExprKind::call || iterable.kind == ExprKind::list ||
                        iterable.kind == ExprKind::range;
     bool const held = made.kind == cpp::ExprKind::name;
@@ -271,11 +271,11 @@ cpp::Expr Body::iterated(Expr& iterable, For& loop, bool is_viewed)
     return cpp::name(name);
 }
 
-std::string Body::loop_variable(For& loop, std::string& type, Stmts& before)
+std::string Loops::loop_variable(For& loop, std::string& type, Stmts& before)
 {
     Pattern& pattern = *loop.pattern;
     bool const small = pattern.type && is_small(pattern.type);
-    auto const used = [&](Local const* local) { return usage_.uses(local); };
+    auto const used = [&](Local const* local) { return body_.usage.uses(local); };
     if (pattern.kind == PatternKind::binding && !as<BindingPattern>(pattern).inner) {
         Local const* local = as<BindingPattern>(pattern).local;
         type = (used(local) ? "" : "[[maybe_unused]] ") + module_.spell(pattern.type) +
@@ -286,7 +286,7 @@ std::string Body::loop_variable(For& loop, std::string& type, Stmts& before)
             return name;
         std::string const cell = names_.take(local->name);
         bind(local, cpp::name(cell));
-        before = collected([&] { declare_cell(*local, cpp::name(name)); });
+        before = collected([&] { parts_.statements.declare_cell(*local, cpp::name(name)); });
         return name;
     }
     if (pattern.kind == PatternKind::tuple) {
@@ -313,28 +313,28 @@ std::string Body::loop_variable(For& loop, std::string& type, Stmts& before)
     std::string const item = names_.make("item");
     type = "[[maybe_unused]] auto const&";
     Bindings bindings;
-    test(pattern, cpp::name(item), bindings);
-    before = collected([&] { declare_bindings(bindings, false, usage_); });
+    parts_.patterns.test(pattern, cpp::name(item), bindings);
+    before = collected([&] { parts_.matches.declare_bindings(bindings, false, body_.usage); });
     return item;
 }
 
-void Body::for_each(For& loop)
+void Loops::for_each(For& loop)
 {
-    cpp::Expr items = iterated(*loop.iterable, loop, is_strip_mined(loop));
+    cpp::Expr items = iterated(*loop.iterable, loop, parts_.tight_loops.is_strip_mined(loop));
     cpp::Stmt made = cpp::statement(cpp::StmtKind::range_for);
     Stmts before;
-    TightLoop tight = open_loop(loop);
+    TightLoop tight = parts_.tight_loops.open_loop(loop);
     made.name = loop_variable(loop, made.type, before);
     made.value = std::move(items);
     made.body = std::move(before);
-    IntegerFacts::Mark const mark = facts_.mark();
+    IntegerFacts::Mark const mark = body_.facts.mark();
     if (loop.iterable->kind == ExprKind::range && as<RangeValue>(*loop.iterable).exclusive &&
         loop.pattern->kind == PatternKind::binding && !tight.strips.empty())
-        facts_.learn(*as<BindingPattern>(*loop.pattern).local, as<RangeValue>(*loop.iterable));
+        body_.facts.learn(*as<BindingPattern>(*loop.pattern).local, as<RangeValue>(*loop.iterable));
     for (cpp::Stmt& one : loop_body(loop, *loop.body))
         made.body.push_back(std::move(one));
-    facts_.forget(mark);
-    add_loop(std::move(made), std::move(tight));
+    body_.facts.forget(mark);
+    parts_.tight_loops.add_loop(std::move(made), std::move(tight));
 }
 
 } // namespace janus::lowering

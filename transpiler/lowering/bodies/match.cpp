@@ -1,5 +1,6 @@
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/match.hpp"
 
+#include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
 #include "semantics/program/leaves.hpp"
@@ -51,22 +52,21 @@ bool ends(std::vector<cpp::Stmt> const& body)
 
 } // namespace
 
-/// The matched value under a name, unless it is a place that can be named as it is. `is_changed`
-/// says that a guard may change the place between two tests.
-cpp::Expr Body::subject(Expr& expression, std::string_view hint, bool is_changed)
+cpp::Expr Matches::subject(Expr& expression, std::string_view hint, bool is_changed)
 {
     cpp::Expr made = value(expression, use_read);
     if (is_changed)
-        return cpp::name(temporary(hint, expression.type, snapshot(expression, std::move(made))));
+        return cpp::name(temporary(hint, expression.type,
+                                   parts_.operands.snapshot(expression, std::move(made))));
     bool const path = root_of(expression) != nullptr && expression.kind != ExprKind::index &&
                       effect_of(expression) != Effect::any;
-    bool const held = made.kind == cpp::ExprKind::name && temporaries_.contains(made.text);
+    bool const held = made.kind == cpp::ExprKind::name && body_.temporaries.contains(made.text);
     if (path || held)
         return made;
     return cpp::name(temporary(hint, expression.type, std::move(made)));
 }
 
-bool Body::can_switch(Match const& match) const
+bool Matches::can_switch(Match const& match) const
 {
     if (match.value->type->kind != TypeKind::variants ||
         match.value->type->variants->kind == VariantsKind::flags)
@@ -83,11 +83,11 @@ bool Body::can_switch(Match const& match) const
     return !seen.empty();
 }
 
-void Body::match(Expr& expression, Target const& target)
+void Matches::match(Expr& expression, Target const& target)
 {
     auto& made = as<Match>(expression);
     if (made.value->type->kind == TypeKind::never) {
-        declare_first(target);
+        parts_.targets.declare_first(target);
         return into(*made.value, Target{});
     }
     bool const is_changed = std::ranges::any_of(made.arms, [&](MatchArm const& arm) {
@@ -96,25 +96,26 @@ void Body::match(Expr& expression, Target const& target)
     cpp::Expr const matched =
         subject(*made.value, snake_case(to_string(made.value->type)), is_changed);
     bool const never = expression.type->kind == TypeKind::never;
-    Target const arms =
-        never || target.kind == Target::Kind::discard ? target : declare_first(target);
+    Target const arms = never || target.kind == Target::Kind::discard
+                            ? target
+                            : parts_.targets.declare_first(target);
     if (can_switch(made))
         match_switch(made, matched, arms);
     else
         match_chain(made, matched, arms);
 }
 
-std::vector<cpp::Stmt> Body::arm_body(Expr& body, Bindings const& bindings, bool copy,
-                                      Target const& target)
+std::vector<cpp::Stmt> Matches::arm_body(Expr& body, Bindings const& bindings, bool copy,
+                                         Target const& target)
 {
     return block_of([&] {
         declare_bindings(bindings, copy, local_usage_in(body));
-        fresh_scope_ = true;
+        body_.fresh_scope = true;
         into(body, target);
     });
 }
 
-void Body::declare_bindings(Bindings const& bindings, bool copy, LocalUsage const& used)
+void Matches::declare_bindings(Bindings const& bindings, bool copy, LocalUsage const& used)
 {
     for (auto const& [local, path] : bindings.locals) {
         if (!used.uses(local)) {
@@ -126,7 +127,7 @@ void Body::declare_bindings(Bindings const& bindings, bool copy, LocalUsage cons
         std::string const type = module_.spell(local->type);
         if (local->shared_cell) {
             bind(local, cpp::name(name));
-            declare_cell(*local, path);
+            parts_.statements.declare_cell(*local, path);
             continue;
         }
         bool const rvalue = path.kind == cpp::ExprKind::call &&
@@ -142,8 +143,7 @@ void Body::declare_bindings(Bindings const& bindings, bool copy, LocalUsage cons
     }
 }
 
-/// `auto const& [a, b] = payload;` where every field is named.
-bool Body::declare_structured(CasePattern const& pattern, cpp::Expr const& payload, bool copy)
+bool Matches::declare_structured(CasePattern const& pattern, cpp::Expr const& payload, bool copy)
 {
     if (pattern.elements.size() < 2)
         return false;
@@ -151,7 +151,7 @@ bool Body::declare_structured(CasePattern const& pattern, cpp::Expr const& paylo
         if (!element || element->kind != PatternKind::binding)
             return false;
         Local const* local = as<BindingPattern>(*element).local;
-        if (!usage_.uses(local) || local->shared_cell || local->mutable_ || local->assigned)
+        if (!body_.usage.uses(local) || local->shared_cell || local->mutable_ || local->assigned)
             return false;
     }
     std::string names;
@@ -166,8 +166,8 @@ bool Body::declare_structured(CasePattern const& pattern, cpp::Expr const& paylo
     return true;
 }
 
-std::vector<cpp::Stmt> Body::case_body(MatchArm& arm, cpp::Expr const& subject, bool copy,
-                                       Target const& target)
+std::vector<cpp::Stmt> Matches::case_body(MatchArm& arm, cpp::Expr const& subject, bool copy,
+                                          Target const& target)
 {
     return block_of([&] {
         Bindings bindings;
@@ -176,17 +176,17 @@ std::vector<cpp::Stmt> Body::case_body(MatchArm& arm, cpp::Expr const& subject, 
             std::string const type = case_type(module_, pattern.type, *pattern.case_);
             cpp::Expr const payload = cpp::call("janus::as<" + type + ">", {subject});
             if (!declare_structured(pattern, payload, copy))
-                test_fields(pattern, payload, bindings);
+                parts_.patterns.test_fields(pattern, payload, bindings);
         } else if (arm.pattern->kind == PatternKind::binding) {
-            test(*arm.pattern, subject, bindings);
+            parts_.patterns.test(*arm.pattern, subject, bindings);
         }
-        declare_bindings(bindings, copy, usage_);
-        fresh_scope_ = true;
+        declare_bindings(bindings, copy, body_.usage);
+        body_.fresh_scope = true;
         into(*arm.body, target);
     });
 }
 
-void Body::match_switch(Match& match, cpp::Expr const& subject, Target const& target)
+void Matches::match_switch(Match& match, cpp::Expr const& subject, Target const& target)
 {
     Variants const& variants = *match.value->type->variants;
     std::string const type = module_.spell(match.value->type);
@@ -230,9 +230,8 @@ void Body::match_switch(Match& match, cpp::Expr const& subject, Target const& ta
                                                        text_literal("no match", false, false)})));
 }
 
-/// A guard that may leave the function stands as statements in front of its arm.
-std::vector<cpp::Stmt> Body::guard_with_jump(MatchArm& arm, Bindings const& bindings, bool copy,
-                                             Target const& target, std::string& taken)
+std::vector<cpp::Stmt> Matches::guard_with_jump(MatchArm& arm, Bindings const& bindings, bool copy,
+                                                Target const& target, std::string& taken)
 {
     if (taken.empty() && target.kind != Target::Kind::return_) {
         taken = names_.make("taken");
@@ -249,8 +248,7 @@ std::vector<cpp::Stmt> Body::guard_with_jump(MatchArm& arm, Bindings const& bind
     });
 }
 
-/// The code after such an arm runs if the arm did not. An arm that returns needs no test.
-void Body::append_remaining_arms(Stmts& chain, Stmts rest, std::string const& taken)
+void Matches::append_remaining_arms(Stmts& chain, Stmts rest, std::string const& taken)
 {
     if (!taken.empty() && !rest.empty()) {
         chain.push_back(cpp::if_(cpp::negate(cpp::name(taken)), std::move(rest), {}));
@@ -260,7 +258,7 @@ void Body::append_remaining_arms(Stmts& chain, Stmts rest, std::string const& ta
         chain.push_back(std::move(statement));
 }
 
-void Body::match_chain(Match& match, cpp::Expr const& subject, Target const& target)
+void Matches::match_chain(Match& match, cpp::Expr const& subject, Target const& target)
 {
     bool const copy = is_mutable_place(*match.value) || may_change<Expr>(match, *match.value);
     struct Branch {
@@ -273,13 +271,13 @@ void Body::match_chain(Match& match, cpp::Expr const& subject, Target const& tar
     for (MatchArm& arm : match.arms) {
         Bindings bindings;
         Branch branch;
-        test(*arm.pattern, subject, bindings);
+        parts_.patterns.test(*arm.pattern, subject, bindings);
         if (arm.guard) {
             for (auto const& [local, path] : bindings.locals)
                 bind(local, path);
             branch.passes = leaves(*arm.guard);
             if (!branch.passes)
-                bindings.conditions.push_back(lower_guard(*arm.guard));
+                bindings.conditions.push_back(parts_.function_bodies.lower_guard(*arm.guard));
         }
         branch.body = branch.passes ? guard_with_jump(arm, bindings, copy, target, taken)
                                     : arm_body(*arm.body, bindings, copy, target);

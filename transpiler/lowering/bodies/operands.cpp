@@ -1,8 +1,9 @@
 // The operands of one operation. This is where C++ is kept from holding a reference that other code
 // can invalidate (decision 102): operands are evaluated from left to right, places are looked up
 // last, and what the operation itself may change is passed as a copy or as a loan.
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/operands.hpp"
 
+#include "lowering/bodies/parts.hpp"
 #include "semantics/analyse/overlap.hpp"
 #include "semantics/analyse/waits.hpp"
 #include "semantics/program/places.hpp"
@@ -64,18 +65,7 @@ bool is_lasting_receiver(Expr const& operation, Expr const& operand)
 
 } // namespace
 
-bool Body::is_temporary(cpp::Expr const& text) const
-{
-    return text.kind == cpp::ExprKind::name && temporaries_.contains(text.text);
-}
-
-bool Body::is_changed_by(Accesses const& code, Expr const& value) const
-{
-    return semantics::may_change(module_.program, code, value) ||
-           may_change_elements(module_.program, code, value);
-}
-
-cpp::Expr Body::snapshot(Expr const& value, cpp::Expr text) const
+cpp::Expr Operands::snapshot(Expr const& value, cpp::Expr text) const
 {
     if (value.type->kind != TypeKind::slice)
         return text;
@@ -83,7 +73,7 @@ cpp::Expr Body::snapshot(Expr const& value, cpp::Expr text) const
 }
 
 /// Returns whether the argument is a view or `&dyn` of a place that another argument may change.
-bool Body::is_viewed_late(Expr const& call, Expr const& argument) const
+bool Operands::is_viewed_late(Expr const& call, Expr const& argument) const
 {
     auto const arguments = semantics::arguments_of(call);
     Expr const* const place =
@@ -94,28 +84,30 @@ bool Body::is_viewed_late(Expr const& call, Expr const& argument) const
            });
 }
 
-Body::Lowered Body::lower_operand(Operand const& operand, Effect later, Expr const* operation)
+Operands::Lowered Operands::lower_operand(Operand const& operand, Effect later,
+                                          Expr const* operation)
 {
     Expr& expression = *operand.expression;
     if (is_void(expression.type) && !operand.borrows)
         return {value(expression, use_store), Effect::none}; // `void` is a value like others here
-    if (operation &&
-        (needs_loan(*operation, expression) || is_viewed_late(*operation, expression))) {
-        save_indices(expression);
+    if (operation && (parts_.loans.needs_loan(*operation, expression) ||
+                      is_viewed_late(*operation, expression))) {
+        parts_.places.save_indices(expression);
         return {{}, Effect::panics, true, true, true};
     }
     bool const is_place =
         operand.borrows ? path_of(expression).has_value() : operand.place && is_stored(expression);
     if (is_place)
-        return {place(expression, later, operand.borrows ? Intent::change : Intent::read),
-                std::min(effect_of(expression), Effect::panics), true, can_move(expression)};
+        return {
+            parts_.places.place(expression, later, operand.borrows ? Intent::change : Intent::read),
+            std::min(effect_of(expression), Effect::panics), true, can_move(expression)};
     cpp::Expr text = value(expression, operand.use);
     Effect const effect = is_temporary(text) ? Effect::none : effect_of(expression);
     return {std::move(text), effect};
 }
 
 /// Evaluates the operand into a local.
-void Body::keep(Operand const& operand, Lowered& lowered)
+void Operands::keep(Operand const& operand, Lowered& lowered)
 {
     TypeRef const type = operand.expression->type;
     // Later operands may have been spelled already.
@@ -125,15 +117,15 @@ void Body::keep(Operand const& operand, Lowered& lowered)
 }
 
 /// Returns whether an operand that is not a place has to be evaluated before the operation.
-bool Body::must_keep(std::vector<Operand> const& wanted, std::vector<Lowered> const& lowered,
-                     std::size_t at, Order order) const
+bool Operands::must_keep(std::vector<Operand> const& wanted, std::vector<Lowered> const& lowered,
+                         std::size_t at, OperandOrder order) const
 {
     Expr& expression = *wanted[at].expression;
     Effect const effect = lowered[at].effect;
     bool const has_moving_place = std::ranges::any_of(lowered, &Lowered::can_move);
     if (has_moving_place && effect == Effect::any)
         return true;
-    bool const is_ordered = order == Order::left_to_right && !has_moving_place;
+    bool const is_ordered = order == OperandOrder::left_to_right && !has_moving_place;
     for (std::size_t other = 0; other < lowered.size(); ++other) {
         // Even from left to right, C++ holds a reference to an operand that it does not copy.
         if (other > at && order_matters(effect, lowered[other].effect) &&
@@ -157,9 +149,9 @@ bool Body::must_keep(std::vector<Operand> const& wanted, std::vector<Lowered> co
 }
 
 /// Returns for each operand whether the operation may change it while reading it by reference.
-std::vector<bool> Body::needed_snapshots(std::vector<Operand> const& wanted,
-                                         std::vector<Lowered> const& lowered,
-                                         Expr const* operation) const
+std::vector<bool> Operands::needed_snapshots(std::vector<Operand> const& wanted,
+                                             std::vector<Lowered> const& lowered,
+                                             Expr const* operation) const
 {
     std::vector<bool> needed(wanted.size(), false);
     for (std::size_t at = 0; operation && at < wanted.size(); ++at) {
@@ -174,8 +166,8 @@ std::vector<bool> Body::needed_snapshots(std::vector<Operand> const& wanted,
     return needed;
 }
 
-std::vector<cpp::Expr> Body::operands(std::vector<Operand> const& wanted, Order order,
-                                      Expr const* operation)
+std::vector<cpp::Expr> Operands::operands(std::vector<Operand> const& wanted, OperandOrder order,
+                                          Expr const* operation)
 {
     std::vector<Lowered> lowered;
     for (std::size_t at = 0; at < wanted.size(); ++at) {
@@ -216,7 +208,7 @@ std::vector<cpp::Expr> Body::operands(std::vector<Operand> const& wanted, Order 
     }
     std::vector<cpp::Expr> texts;
     for (std::size_t at = 0; at < wanted.size(); ++at)
-        texts.push_back(lowered[at].is_lent ? lend(*operation, *wanted[at].expression)
+        texts.push_back(lowered[at].is_lent ? parts_.loans.lend(*operation, *wanted[at].expression)
                                             : std::move(lowered[at].text));
     return texts;
 }

@@ -1,5 +1,6 @@
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/operators.hpp"
 
+#include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 
 #include <array>
@@ -59,7 +60,7 @@ bool is_narrow(TypeRef type)
 
 } // namespace
 
-cpp::Expr Body::unary(Expr& expression)
+cpp::Expr Operators::unary(Expr& expression)
 {
     auto& made = as<Unary>(expression);
     cpp::Expr operand = value(*made.operand, use_read);
@@ -83,7 +84,7 @@ cpp::Expr Body::unary(Expr& expression)
     return operand;
 }
 
-cpp::Expr Body::compute(BinaryOp op, cpp::Expr left, cpp::Expr right, TypeRef type)
+cpp::Expr Operators::compute(BinaryOp op, cpp::Expr left, cpp::Expr right, TypeRef type)
 {
     Spelling const& spelling = spelling_of(op);
     // The functions know the place of their caller, which a panic reports.
@@ -128,7 +129,7 @@ bool has_equal_sides(Binary const& made)
 
 } // namespace
 
-cpp::Expr Body::binary(Expr& expression)
+cpp::Expr Operators::binary(Expr& expression)
 {
     auto& made = as<Binary>(expression);
     TypeRef const type = made.left->type;
@@ -144,13 +145,14 @@ cpp::Expr Body::binary(Expr& expression)
     // An appended text may be built in the left operand's place.
     bool const appends = joins && (made.op == BinaryOp::add || made.op == BinaryOp::concatenate);
     Use const left{deduces || appends || !is_literal(*made.left), appends};
-    auto parts = operands({{made.left, left}, {made.right, use_pass}}, Order::unspecified, &made);
-    if (is_integer(type) && !module_.wrap && facts_.exact(made))
+    auto parts =
+        operands({{made.left, left}, {made.right, use_pass}}, OperandOrder::unspecified, &made);
+    if (is_integer(type) && !module_.wrap && body_.facts.exact(made))
         return cpp::binary(std::string(spelling_of(made.op).symbol), parts[0], parts[1]);
     return compute(made.op, parts[0], parts[1], type);
 }
 
-cpp::Expr Body::logical(Expr& expression)
+cpp::Expr Operators::logical(Expr& expression)
 {
     auto& made = as<Logical>(expression);
     bool const conjunction = expression.kind == ExprKind::and_;
@@ -166,7 +168,7 @@ cpp::Expr Body::logical(Expr& expression)
     return cpp::name(name);
 }
 
-cpp::Expr Body::convert(Expr& expression, Use use)
+cpp::Expr Operators::convert(Expr& expression, Use use)
 {
     auto& made = as<Convert>(expression);
     Expr& operand = *made.operand;
@@ -212,7 +214,7 @@ cpp::Expr Body::convert(Expr& expression, Use use)
     }
 }
 
-cpp::Expr Body::convert_nominal(Convert& made, Use use)
+cpp::Expr Operators::convert_nominal(Convert& made, Use use)
 {
     Expr& operand = *made.operand;
     std::string const type = module_.spell(made.type);
@@ -246,7 +248,7 @@ cpp::Expr Body::convert_nominal(Convert& made, Use use)
     case Conversion::to_slice:
         if (operand.type->kind == TypeKind::array)
             return cpp::call(type, {value(operand, use_read)});
-        return cpp::call(type, {place(operand)});
+        return cpp::call(type, {parts_.places.place(operand)});
     case Conversion::to_list:
         if (operand.type->kind == TypeKind::array)
             return cpp::call("janus::list_of", {value(operand, use_read)});
@@ -263,13 +265,12 @@ cpp::Expr Body::convert_nominal(Convert& made, Use use)
     }
 }
 
-std::string Body::trait_of(TypeRef dyn) const
+std::string Operators::trait_of(TypeRef dyn) const
 {
     return module_.spell(*dyn->trait, dyn->arguments);
 }
 
-/// E1 → E2, case by case, where E2 has all cases of E1.
-cpp::Expr Body::widened_error(cpp::Expr error, TypeRef from, TypeRef to, Span span)
+cpp::Expr Operators::widened_error(cpp::Expr error, TypeRef from, TypeRef to, Span span)
 {
     if (from->kind != TypeKind::variants || to->kind != TypeKind::variants) {
         module_.unsupported(span,
@@ -281,7 +282,7 @@ cpp::Expr Body::widened_error(cpp::Expr error, TypeRef from, TypeRef to, Span sp
     std::string const held = names_.make("narrow");
     add(cpp::declare(source + " const", held, std::move(error)));
     std::string const name = names_.make("wide");
-    temporaries_.insert(name);
+    body_.temporaries.insert(name);
     add(cpp::declare(wide, name));
     cpp::Stmt choice = cpp::statement(cpp::StmtKind::switch_);
     choice.value = cpp::call("janus::which", {cpp::name(held)});
@@ -306,10 +307,10 @@ cpp::Expr Body::widened_error(cpp::Expr error, TypeRef from, TypeRef to, Span sp
     return cpp::name(name);
 }
 
-cpp::Expr Body::convert_result(Convert& made)
+cpp::Expr Operators::convert_result(Convert& made)
 {
     std::string name;
-    cpp::Expr const content = attempt(*made.operand, name);
+    cpp::Expr const content = parts_.control_flow.attempt(*made.operand, name);
     std::string const type = module_.spell(made.type);
     TypeRef const from = made.operand->type->arguments[1];
     TypeRef const to = made.type->arguments[1];
@@ -321,7 +322,7 @@ cpp::Expr Body::convert_result(Convert& made)
                                 cpp::call(type, {cpp::method(cpp::name(name), "failure", {})}));
     }
     std::string const wide = names_.make("outcome");
-    temporaries_.insert(wide);
+    body_.temporaries.insert(wide);
     add(cpp::declare(type, wide));
     Stmts failure = collected([&] {
         cpp::Expr const error = cpp::method(cpp::name(name), "error", {});

@@ -1,4 +1,6 @@
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/pattern.hpp"
+
+#include "lowering/bodies/parts.hpp"
 
 namespace janus::lowering {
 
@@ -24,7 +26,7 @@ void append(std::vector<cpp::Expr>& conditions, cpp::Expr condition)
 
 } // namespace
 
-cpp::Expr Body::all_of(std::vector<cpp::Expr> conditions)
+cpp::Expr all_of(std::vector<cpp::Expr> conditions)
 {
     if (conditions.empty())
         return cpp::name("true");
@@ -34,7 +36,7 @@ cpp::Expr Body::all_of(std::vector<cpp::Expr> conditions)
     return all;
 }
 
-void Body::test(Pattern& pattern, cpp::Expr const& subject, Bindings& bindings)
+void Patterns::test(Pattern& pattern, cpp::Expr const& subject, Bindings& bindings)
 {
     switch (pattern.kind) {
     case PatternKind::wildcard:
@@ -99,7 +101,7 @@ void Body::test(Pattern& pattern, cpp::Expr const& subject, Bindings& bindings)
     }
 }
 
-void Body::test_literal(LiteralPattern& pattern, cpp::Expr const& subject, Bindings& bindings)
+void Patterns::test_literal(LiteralPattern& pattern, cpp::Expr const& subject, Bindings& bindings)
 {
     auto& conditions = bindings.conditions;
     if (pattern.kind == PatternKind::range) {
@@ -119,8 +121,7 @@ void Body::test_literal(LiteralPattern& pattern, cpp::Expr const& subject, Bindi
            cpp::binary(positive ? "==" : "!=", subject, value(*pattern.value, use_pass)));
 }
 
-/// The value whose case it is: one of several protocols, an error of any set.
-cpp::Expr Body::own_value(CasePattern const& pattern, cpp::Expr const& whole)
+cpp::Expr Patterns::own_value(CasePattern const& pattern, cpp::Expr const& whole)
 {
     if (pattern.protocol)
         return cpp::call("janus::get<" + std::to_string(*pattern.protocol) + ">",
@@ -130,7 +131,7 @@ cpp::Expr Body::own_value(CasePattern const& pattern, cpp::Expr const& whole)
                : whole;
 }
 
-void Body::test_case(CasePattern& pattern, cpp::Expr const& whole, Bindings& bindings)
+void Patterns::test_case(CasePattern& pattern, cpp::Expr const& whole, Bindings& bindings)
 {
     cpp::Expr const subject = own_value(pattern, whole);
     if (pattern.protocol)
@@ -152,7 +153,7 @@ void Body::test_case(CasePattern& pattern, cpp::Expr const& whole, Bindings& bin
     test_fields(pattern, payload, bindings);
 }
 
-void Body::test_fields(CasePattern const& pattern, cpp::Expr const& payload, Bindings& bindings)
+void Patterns::test_fields(CasePattern const& pattern, cpp::Expr const& payload, Bindings& bindings)
 {
     for (std::size_t i = 0; i < pattern.elements.size(); ++i) {
         if (!pattern.elements[i])
@@ -164,7 +165,7 @@ void Body::test_fields(CasePattern const& pattern, cpp::Expr const& payload, Bin
     }
 }
 
-void Body::test_list(ListPattern& pattern, cpp::Expr const& subject, Bindings& bindings)
+void Patterns::test_list(ListPattern& pattern, cpp::Expr const& subject, Bindings& bindings)
 {
     std::size_t const front = pattern.front.size();
     std::size_t const back = pattern.back.size();
@@ -190,7 +191,7 @@ void Body::test_list(ListPattern& pattern, cpp::Expr const& subject, Bindings& b
                                  cpp::method(subject, view ? "view" : "slice", std::move(bounds)));
 }
 
-void Body::test_bits(BitsPattern const& pattern, cpp::Expr const& subject, Bindings& bindings)
+void Patterns::test_bits(BitsPattern const& pattern, cpp::Expr const& subject, Bindings& bindings)
 {
     std::size_t total = 0;
     for (BitsPart const& part : pattern.parts)
@@ -212,8 +213,7 @@ void Body::test_bits(BitsPattern const& pattern, cpp::Expr const& subject, Bindi
         bindings.locals.emplace_back(pattern.rest, cpp::method(subject, "slice", {number(bytes)}));
 }
 
-/// A name of several alternatives is what the one that matches says it is.
-void Body::test_either(ManyPattern& pattern, cpp::Expr const& subject, Bindings& bindings)
+void Patterns::test_either(ManyPattern& pattern, cpp::Expr const& subject, Bindings& bindings)
 {
     std::vector<Bindings> alternatives;
     std::vector<cpp::Expr> conditions;

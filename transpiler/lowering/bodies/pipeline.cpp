@@ -1,5 +1,7 @@
 // `xs.map(f).filter(g).sum()` as one loop, where nobody can tell in which order `f` and `g` run.
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/pipeline.hpp"
+
+#include "lowering/bodies/parts.hpp"
 
 #include <algorithm>
 
@@ -55,7 +57,7 @@ bool makes_iterator(Expr const& node)
 
 } // namespace
 
-std::optional<cpp::Expr> Body::pipeline(Call& last)
+std::optional<cpp::Expr> Pipelines::pipeline(Call& last)
 {
     if (!is_end(last))
         return std::nullopt;
@@ -67,7 +69,7 @@ std::optional<cpp::Expr> Body::pipeline(Call& last)
         source = as<Call>(*source).arguments[0];
     if (source == last.arguments[0] || !is_indexed(source->type))
         return std::nullopt;
-    take_result_variable(); // not by a wait in the source
+    parts_.calls.take_result_variable(); // not by a wait in the source
     cpp::Expr made = cpp::call("janus::fused", {value(*source)});
     std::reverse(calls.begin(), calls.end());
     for (Call* call : calls) {

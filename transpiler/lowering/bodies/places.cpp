@@ -1,7 +1,8 @@
 // Places such as `graph.edges[i]`. Their indices are evaluated where they stand in the source; the
 // C++ expression that looks the storage up is placed behind everything else that must run first.
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/places.hpp"
 
+#include "lowering/bodies/parts.hpp"
 #include "semantics/program/places.hpp"
 
 #include <algorithm>
@@ -10,9 +11,9 @@ namespace janus::lowering {
 
 using namespace semantics;
 
-cpp::Expr Body::place(Expr& expression, Effect later, Intent intent)
+cpp::Expr Places::place(Expr& expression, Effect later, Intent intent)
 {
-    if (auto const known = evaluated_.find(&expression); known != evaluated_.end())
+    if (auto const known = body_.evaluated.find(&expression); known != body_.evaluated.end())
         return known->second;
     switch (expression.kind) {
     case ExprKind::field: {
@@ -37,12 +38,13 @@ cpp::Expr Body::place(Expr& expression, Effect later, Intent intent)
     }
 }
 
-cpp::Expr Body::place_of_element(Index& made, Effect later, Intent intent)
+cpp::Expr Places::place_of_element(Index& made, Effect later, Intent intent)
 {
     bool const is_slice_element = made.base->type->kind == TypeKind::slice;
-    Effect const effect = evaluated_.contains(made.index) ? Effect::none : effect_of(*made.index);
+    Effect const effect =
+        body_.evaluated.contains(made.index) ? Effect::none : effect_of(*made.index);
     cpp::Expr base;
-    if (!hoisted_.contains(&made))
+    if (!body_.hoisted.contains(&made))
         base = place(*made.base, std::max(later, effect), is_slice_element ? Intent::read : intent);
     // A slice that a call returns must be made once, and before its index.
     if (is_slice_element && !path_of(*made.base) && effect_of(*made.base) == Effect::any)
@@ -51,14 +53,15 @@ cpp::Expr Body::place_of_element(Index& made, Effect later, Intent intent)
     if ((effect == Effect::any || order_matters(effect, later)) && !is_temporary(at))
         at = cpp::name(temporary("at", made.index->type, std::move(at)));
     bool const reads = intent == Intent::read;
-    if (hoisted_.contains(&made))
-        return hoisted_element(made, reads ? "at" : "own", std::move(at));
+    if (body_.hoisted.contains(&made))
+        return parts_.tight_loops.hoisted_element(made, reads ? "at" : "own", std::move(at));
     if (is_slice_element && !reads)
         return cpp::method(std::move(base), "change", {std::move(at)});
-    return element(made, std::move(base), std::move(at), reads && !is_constant(*made.base));
+    return parts_.values.element(made, std::move(base), std::move(at),
+                                 reads && !parts_.values.is_constant(*made.base));
 }
 
-cpp::Expr Body::slice(Expr& expression)
+cpp::Expr Places::slice(Expr& expression)
 {
     auto& made = as<Slice>(expression);
     bool const views = expression.type->kind == TypeKind::slice &&
@@ -68,7 +71,7 @@ cpp::Expr Body::slice(Expr& expression)
         wanted.push_back({made.low, use_pass});
     if (made.high)
         wanted.push_back({made.high, made.exclusive ? use_pass : use_read});
-    auto parts = operands(wanted, Order::unspecified);
+    auto parts = operands(wanted, OperandOrder::unspecified);
     std::vector<cpp::Expr> bounds;
     bounds.push_back(made.low ? parts[1] : cpp::literal("0", cpp::Literal::number));
     if (made.high) {
@@ -89,14 +92,14 @@ cpp::Expr Body::slice(Expr& expression)
     return cpp::call("janus::view", std::move(bounds));
 }
 
-void Body::save_indices(Expr& place)
+void Places::save_indices(Expr& place)
 {
     auto const save = [&](Expr* index) {
         if (!index || (effect_of(*index) == Effect::none && is_small(index->type)))
             return;
-        evaluated_.erase(index); // The expression around it may be lowered a second time.
+        body_.evaluated.erase(index); // The expression around it may be lowered a second time.
         cpp::Expr at = value(*index, use_pass);
-        evaluated_[index] = cpp::name(temporary("at", index->type, std::move(at)));
+        body_.evaluated[index] = cpp::name(temporary("at", index->type, std::move(at)));
     };
     Expr const* const whole = viewed_by(place) ? viewed_by(place) : whole_of(place);
     if (whole && whole->type->kind == TypeKind::slice && !path_of(*whole) && !viewed_by(*whole))
@@ -111,7 +114,7 @@ void Body::save_indices(Expr& place)
     }
 }
 
-cpp::Expr Body::route(Expr& place)
+cpp::Expr Places::route(Expr& place)
 {
     switch (place.kind) {
     case ExprKind::field: {

@@ -1,7 +1,8 @@
 // Blocks whose end has work to do that C++'s own scopes cannot: it waits, or it must know how the
 // block was left. The block is a `try`; every way out of it is noted and taken after the work.
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/region.hpp"
 
+#include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "semantics/analyse/waits.hpp"
 #include "semantics/program/walk.hpp"
@@ -10,7 +11,7 @@ namespace janus::lowering {
 
 using namespace semantics;
 
-void Body::leave()
+void Regions::leave()
 {
     if (regions_.empty() && shape_.returns_task)
         return add(cpp::jump("return", cpp::construct("", {})));
@@ -21,37 +22,36 @@ void Body::leave()
     record_exit(region, cpp::name("janus::BlockExit::by_return"));
 }
 
-void Body::leave(cpp::Expr value)
+void Regions::leave(cpp::Expr value)
 {
     if (regions_.empty())
-        return add(cpp::jump(result_keyword(), returned(std::move(value))));
+        return add(cpp::jump(result_keyword(), return_operand(std::move(value))));
     Region& region = regions_.back();
     region.returns = true;
     add(cpp::expression(cpp::method(cpp::name(region.leaving), "give", {std::move(value)})));
     go_to_end(region);
 }
 
-void Body::record_exit(Region& region, cpp::Expr way)
+void Regions::record_exit(Region& region, cpp::Expr way)
 {
     add(cpp::expression(cpp::method(cpp::name(region.leaving), "take_way", {std::move(way)})));
     go_to_end(region);
 }
 
-void Body::go_to_end(Region& region)
+void Regions::go_to_end(Region& region)
 {
     if (region.label.empty())
-        region.label = "left_" + std::to_string(++labels_);
+        region.label = "left_" + std::to_string(++body_.labels);
     add(cpp::go_to(region.label));
 }
 
-/// A `break` or `continue` of a loop that the innermost region stands in; false for all others.
-bool Body::leave_loop(Jump const& jump)
+bool Regions::leave_loop(Jump const& jump)
 {
     if (regions_.empty())
         return false;
     Region& region = regions_.back();
-    for (std::size_t at = region.loops; at < loop_stack_.size(); ++at) {
-        if (loop_stack_[at] == jump.loop)
+    for (std::size_t at = region.loops; at < body_.loop_stack.size(); ++at) {
+        if (body_.loop_stack[at] == jump.loop)
             return false;
     }
     std::size_t way = 0;
@@ -64,12 +64,11 @@ bool Body::leave_loop(Jump const& jump)
     return true;
 }
 
-/// Declares what notes how the block is left; the block comes next.
-void Body::open_region()
+void Regions::open_region()
 {
     Region region;
     region.leaving = names_.make("scope_exit");
-    region.loops = loop_stack_.size();
+    region.loops = body_.loop_stack.size();
     bool const valued = !is_void(shape_.result);
     cpp::Stmt declared = cpp::declare(
         "janus::ScopeExit<" + (valued ? module_.spell(shape_.result) : std::string()) + ">",
@@ -79,7 +78,7 @@ void Body::open_region()
     regions_.push_back(std::move(region));
 }
 
-Body::Region Body::close_region(Stmts inside)
+Regions::Region Regions::close_region(Stmts inside)
 {
     Region region = std::move(regions_.back());
     regions_.pop_back();
@@ -93,8 +92,7 @@ Body::Region Body::close_region(Stmts inside)
     return region;
 }
 
-/// The work is done: goes on where the block wanted to go. `ends` if it had no end of its own.
-void Body::dispatch_exits(Region const& region, bool ends)
+void Regions::dispatch_exits(Region const& region, bool ends)
 {
     cpp::Expr const leaving = cpp::name(region.leaving);
     add(cpp::expression(cpp::method(leaving, "rethrow", {})));
@@ -104,7 +102,8 @@ void Body::dispatch_exits(Region const& region, bool ends)
     };
     for (std::size_t at = 0; at < region.jumps.size(); ++at) {
         Jump again = region.jumps[at];
-        branch(cpp::literal(std::to_string(at + 2), cpp::Literal::number), [&] { jump(again); });
+        branch(cpp::literal(std::to_string(at + 2), cpp::Literal::number),
+               [&] { parts_.control_flow.jump(again); });
     }
     if (region.returns) {
         branch(cpp::name("janus::BlockExit::by_return"), [&] {
@@ -146,8 +145,7 @@ bool waits_inside(Expr& body)
 
 } // namespace
 
-/// A `defer` that C++ scopes cannot do: it waits, or runs only after an error.
-bool Body::needs_region(Stmt const& statement) const
+bool Regions::needs_region(Stmt const& statement) const
 {
     if (statement.kind != StmtKind::defer)
         return false;
@@ -155,27 +153,28 @@ bool Body::needs_region(Stmt const& statement) const
     return made.on_error || waits_inside(*made.body);
 }
 
-void Body::deferred_region(Defer& deferred, std::span<Stmt* const> rest, Expr* last, Span around,
-                           Target const& target)
+void Regions::deferred_region(Defer& deferred, std::span<Stmt* const> rest, Expr* last, Span around,
+                              Target const& target)
 {
     for (Let* evaluated : deferred.evaluated)
-        let(*evaluated);
+        parts_.statements.let(*evaluated);
     for (Local const* used : local_usage_in(*deferred.body).used) {
         if (is_numeric(used->type)) // a tight loop must not keep it to itself
-            deferred_.insert(used);
+            body_.deferred.insert(used);
     }
     bool const valued = last && target.kind == Target::Kind::declare && !is_void(last->type);
-    Target const inner = valued ? declare_first(target) : target;
+    Target const inner = valued ? parts_.targets.declare_first(target) : target;
     open_region();
-    pending_ = {};
+    body_.pending = {};
     bool ends = false;
-    Stmts inside = block_of([&] { ends = statements(rest, last, around, inner); });
+    Stmts inside =
+        block_of([&] { ends = parts_.statements.statements(rest, last, around, inner); });
     Region const region = close_region(std::move(inside));
     Stmts work;
     bool const waiting = waits_inside(*deferred.body);
     if (waiting)
         work.push_back(cpp::declare("janus::Shield const", names_.make("shield")));
-    for (cpp::Stmt& one : into_block(*deferred.body, Target{}))
+    for (cpp::Stmt& one : parts_.targets.into_block(*deferred.body, Target{}))
         work.push_back(std::move(one));
     if (deferred.on_error) {
         add(cpp::if_(cpp::method(cpp::name(region.leaving), "is_error", {}), std::move(work)));
@@ -189,24 +188,24 @@ void Body::deferred_region(Defer& deferred, std::span<Stmt* const> rest, Expr* l
     dispatch_exits(region, ends || returned);
 }
 
-void Body::nursery(Expr& expression, Target const& target)
+void Regions::nursery(Expr& expression, Target const& target)
 {
     auto& made = as<NurseryBlock>(expression);
     std::vector<cpp::Expr> options;
     if (made.limit)
         options.push_back(value(*made.limit, use_pass));
     if (made.context) {
-        let(*made.context);
+        parts_.statements.let(*made.context);
         if (options.empty())
             options.push_back(cpp::name("0"));
-        options.push_back(spelled(*made.context->local, expression.span));
+        options.push_back(parts_.values.spelled(*made.context->local, expression.span));
     }
     std::string const name = names_.take(made.nursery->name);
     bind(made.nursery, cpp::name(name));
     add(cpp::declare("janus::Nursery const", name,
                      cpp::call("janus::open_nursery", std::move(options))));
     open_region();
-    Stmts inside = into_block(*made.body, Target{});
+    Stmts inside = parts_.targets.into_block(*made.body, Target{});
     Region const region = close_region(std::move(inside));
     std::string const closing = names_.make("closing");
     add(cpp::declare("auto", closing,
@@ -218,27 +217,27 @@ void Body::nursery(Expr& expression, Target const& target)
     finish_nursery(made, outcome, target);
 }
 
-void Body::finish_nursery(NurseryBlock& made, std::string const& outcome, Target const& target)
+void Regions::finish_nursery(NurseryBlock& made, std::string const& outcome, Target const& target)
 {
     cpp::Expr const ended = cpp::name(outcome);
     cpp::Expr const failed = cpp::method(ended, "is_error", {});
     using Form = NurseryBlock::Form;
     if (made.form == Form::value)
-        return finish(cpp::method(ended, "result", {}), made, target);
+        return parts_.targets.finish(cpp::method(ended, "result", {}), made, target);
     if (made.form == Form::caught) {
         Bindings bindings;
         if (made.error)
             bindings.locals.emplace_back(made.error, cpp::method(ended, "error", {}));
-        Stmts handler = arm_body(*made.handler, bindings, false, Target{});
+        Stmts handler = parts_.matches.arm_body(*made.handler, bindings, false, Target{});
         add(cpp::if_(failed, std::move(handler)));
     } else if (made.propagates_as) {
         for (TypeRef const narrow : made.narrower) {
             std::string const type = "<" + module_.spell(narrow) + ">";
             cpp::Expr const error = cpp::method(ended, "error", {});
             add(cpp::if_(cpp::call("janus::is_error_of" + type, {error}), collected([&] {
-                             leave(cpp::move(
-                                 widened_error(cpp::call("janus::as_error_of" + type, {error}),
-                                               narrow, made.propagates_as, made.span)));
+                             leave(cpp::move(parts_.operators.widened_error(
+                                 cpp::call("janus::as_error_of" + type, {error}), narrow,
+                                 made.propagates_as, made.span)));
                          })));
         }
         std::string const failure = "failure<" + module_.spell(made.propagates_as) + ">";
@@ -249,15 +248,14 @@ void Body::finish_nursery(NurseryBlock& made, std::string const& outcome, Target
     if (made.type->kind == TypeKind::never)
         add(cpp::expression(cpp::call("janus::reached_unreachable", {})));
     else
-        finish_unit(target);
+        parts_.targets.finish_unit(target);
 }
 
-/// Starts a task; the closure is given everything by value.
-cpp::Expr Body::spawn_task(Expr& expression)
+cpp::Expr Regions::spawn_task(Expr& expression)
 {
     auto& made = as<SpawnTask>(expression);
     for (Let* evaluated : made.evaluated)
-        let(*evaluated);
+        parts_.statements.let(*evaluated);
     cpp::Expr closure = value(*made.closure, use_store);
     if (made.nursery)
         return cpp::method(value(*made.nursery, use_read), made.shares ? "spawn_sharing" : "spawn",

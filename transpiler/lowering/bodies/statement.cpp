@@ -1,5 +1,6 @@
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/statement.hpp"
 
+#include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
 #include "semantics/analyse/overlap.hpp"
@@ -9,7 +10,8 @@ namespace janus::lowering {
 
 using namespace semantics;
 
-bool Body::statements(std::span<Stmt* const> list, Expr* last, Span around, Target const& target)
+bool Statements::statements(std::span<Stmt* const> list, Expr* last, Span around,
+                            Target const& target)
 {
     bool const ends = (last && last->type && last->type->kind == TypeKind::never) ||
                       (!list.empty() && list.back()->kind == StmtKind::expression &&
@@ -18,53 +20,55 @@ bool Body::statements(std::span<Stmt* const> list, Expr* last, Span around, Targ
     auto const begin = [&](Span span) {
         auto comments = module_.comments.take(from, span.begin);
         // Inside another statement the place of the first line is already taken.
-        pending_.span = span;
-        pending_.comments.insert(pending_.comments.end(), comments.begin(), comments.end());
+        body_.pending.span = span;
+        body_.pending.comments.insert(body_.pending.comments.end(), comments.begin(),
+                                      comments.end());
         from = span.end;
     };
     auto const end = [&](Span span, std::size_t before) {
-        pending_.span = {};
-        if (out_->size() == before)
+        body_.pending.span = {};
+        if (body_.out->size() == before)
             return;
         std::string trailing = module_.comments.take_trailing(span.end);
         if (trailing.empty())
             return;
-        cpp::Stmt& first = (*out_)[before];
-        cpp::Stmt& statement = out_->back().body.empty() ? out_->back() : first;
+        cpp::Stmt& first = (*body_.out)[before];
+        cpp::Stmt& statement = body_.out->back().body.empty() ? body_.out->back() : first;
         if (statement.trailing.empty())
             statement.trailing = std::move(trailing);
     };
-    IntegerFacts::Mark const mark = facts_.mark();
+    IntegerFacts::Mark const mark = body_.facts.mark();
     for (std::size_t at = 0; at < list.size(); ++at) {
         Stmt* const one = list[at];
-        std::size_t const before = out_->size();
+        std::size_t const before = body_.out->size();
         begin(one->span);
-        if (needs_region(*one)) {
+        if (parts_.regions.needs_region(*one)) {
             Span const rest{around.file, one->span.end, around.end};
-            deferred_region(as<Defer>(*one), list.subspan(at + 1), last, rest, target);
-            facts_.forget(mark);
+            parts_.regions.deferred_region(as<Defer>(*one), list.subspan(at + 1), last, rest,
+                                           target);
+            body_.facts.forget(mark);
             return ends;
         }
         statement(*one);
-        facts_.learn(*one);
+        body_.facts.learn(*one);
         end(one->span, before);
     }
     if (last) {
-        std::size_t const before = out_->size();
+        std::size_t const before = body_.out->size();
         begin(last->span);
         into(*last, target);
         end(last->span, before);
     }
-    facts_.forget(mark);
+    body_.facts.forget(mark);
     auto comments = module_.comments.take(from, around.end);
-    pending_.comments.insert(pending_.comments.end(), comments.begin(), comments.end());
-    if (!pending_.comments.empty() && !last)
+    body_.pending.comments.insert(body_.pending.comments.end(), comments.begin(), comments.end());
+    if (!body_.pending.comments.empty() && !last)
         add(cpp::statement(cpp::StmtKind::comment));
-    pending_ = {};
+    body_.pending = {};
     return ends;
 }
 
-void Body::statement(Stmt& statement)
+void Statements::statement(Stmt& statement)
 {
     switch (statement.kind) {
     case StmtKind::let:
@@ -74,17 +78,17 @@ void Body::statement(Stmt& statement)
     case StmtKind::expression:
         return into(*as<ExprStmt>(statement).value, Target{});
     case StmtKind::while_:
-        return while_(statement);
+        return parts_.loops.while_(statement);
     case StmtKind::for_:
-        return for_(statement);
+        return parts_.loops.for_(statement);
     case StmtKind::defer:
         return defer(statement);
     }
 }
 
-void Body::declare_cell(Local const& local, cpp::Expr value)
+void Statements::declare_cell(Local const& local, cpp::Expr value)
 {
-    std::string const& name = locals_.at(&local).text;
+    std::string const& name = body_.locals.at(&local).text;
     std::vector<cpp::Expr> initial;
     if (value.kind != cpp::ExprKind::name || !value.text.empty())
         initial.push_back(std::move(value));
@@ -93,21 +97,21 @@ void Body::declare_cell(Local const& local, cpp::Expr value)
         cpp::call("std::make_shared<" + module_.spell(local.type) + ">", std::move(initial))));
 }
 
-bool Body::is_reply_receiver(Expr const& value) const
+bool Statements::is_reply_receiver(Expr const& value) const
 {
     if (value.kind == ExprKind::local)
-        return reply_receivers_.contains(as<LocalRef>(value).local);
+        return body_.reply_receivers.contains(as<LocalRef>(value).local);
     return value.kind == ExprKind::call && is_reply_method(*as<Call>(value).function, "new");
 }
 
-void Body::let(Stmt& statement)
+void Statements::let(Stmt& statement)
 {
     auto& made = as<Let>(statement);
     if (made.global) {
         cpp::Expr first = made.value ? value(*made.value, use_store)
                                      : cpp::construct(module_.spell(made.global->type), {});
         return add(cpp::expression(
-            cpp::method(global_variable(*made.global), "make", {std::move(first)})));
+            cpp::method(parts_.values.global_variable(*made.global), "make", {std::move(first)})));
     }
     if (made.pattern && made.pattern->kind == PatternKind::binding &&
         !as<BindingPattern>(*made.pattern).inner)
@@ -117,22 +121,22 @@ void Body::let(Stmt& statement)
                                                            : let_pattern(made);
     Local const& local = *made.local;
     if (made.value && is_reply_receiver(*made.value))
-        reply_receivers_.insert(&local);
+        body_.reply_receivers.insert(&local);
     if (local.reference)
         return let_reference(made);
     if (local.is_disturbed) {
         // Copies of the collections around the viewed list must not share it.
         Expr& list = const_cast<Expr&>(*viewed_by(*made.value));
-        save_indices(list);
+        parts_.places.save_indices(list);
         add(declaration("janus::Reference const", names_.make("unshared"),
-                        cpp::construct("janus::Reference", {route(list)})));
+                        cpp::construct("janus::Reference", {parts_.places.route(list)})));
     }
     if (local.shared_cell) {
         cpp::Expr initial = made.value ? value(*made.value, use_store) : cpp::name("");
         bind(&local, cpp::name(names_.take(local.name)));
         return declare_cell(local, std::move(initial));
     }
-    bool const used = usage_.uses(&local);
+    bool const used = body_.usage.uses(&local);
     std::string const hint =
         local.name.empty() || local.name == "_" ? "value" : std::string(local.name);
     std::string const name = names_.take(hint);
@@ -161,12 +165,13 @@ void Body::let(Stmt& statement)
 }
 
 /// A plain C++ reference serves unless the place may move, or be shared, while the name is in use.
-void Body::let_reference(Let& let)
+void Statements::let_reference(Let& let)
 {
     Local const& local = *let.local;
     if (local.is_disturbed)
-        save_indices(*let.value);
-    cpp::Expr target = local.is_disturbed ? route(*let.value) : place(*let.value);
+        parts_.places.save_indices(*let.value);
+    cpp::Expr target =
+        local.is_disturbed ? parts_.places.route(*let.value) : parts_.places.place(*let.value);
     std::string const name = names_.take(local.name);
     if (local.is_disturbed) {
         bind(&local, cpp::prefix("*", cpp::name(name)));
@@ -174,15 +179,16 @@ void Body::let_reference(Let& let)
                                cpp::construct("janus::Reference", {std::move(target)})));
     }
     bind(&local, cpp::name(name));
-    std::string const attribute = usage_.uses(&local) ? "" : "[[maybe_unused]] ";
+    std::string const attribute = body_.usage.uses(&local) ? "" : "[[maybe_unused]] ";
     add(cpp::declare(attribute + module_.spell(local.type) + "&", name, std::move(target)));
 }
 
-void Body::let_pattern(Let& let)
+void Statements::let_pattern(Let& let)
 {
     Bindings bindings;
-    cpp::Expr const whole = subject(*let.value, snake_case(to_string(let.value->type)));
-    test(*let.pattern, whole, bindings);
+    cpp::Expr const whole =
+        parts_.matches.subject(*let.value, snake_case(to_string(let.value->type)));
+    parts_.patterns.test(*let.pattern, whole, bindings);
     if (!bindings.conditions.empty()) {
         Stmts otherwise;
         otherwise.push_back(cpp::expression(cpp::call(
@@ -190,10 +196,10 @@ void Body::let_pattern(Let& let)
                              text_literal("the list does not match the pattern", false, false)})));
         add(cpp::if_(cpp::negate(all_of(bindings.conditions)), std::move(otherwise)));
     }
-    declare_bindings(bindings, true, usage_);
+    parts_.matches.declare_bindings(bindings, true, body_.usage);
 }
 
-void Body::assign(Stmt& statement)
+void Statements::assign(Stmt& statement)
 {
     auto& made = as<Assign>(statement);
     bool const inserts = made.target->kind == ExprKind::index && !made.compound &&
@@ -202,10 +208,10 @@ void Body::assign(Stmt& statement)
         auto& entry = as<Index>(*made.target);
         auto parts = operands(
             {{entry.base, use_read, true, true}, {entry.index, use_store}, {made.value, use_store}},
-            Order::unspecified);
+            OperandOrder::unspecified);
         return add(cpp::expression(cpp::method(parts[0], "set", {parts[1], parts[2]})));
     }
-    cpp::Expr const target = place(*made.target, effect_of(*made.value));
+    cpp::Expr const target = parts_.places.place(*made.target, effect_of(*made.value));
     if (made.compound)
         return compound_assign(made, target);
     // C++ evaluates the right side first, but g++ does not if that is a struct built in braces.
@@ -230,15 +236,16 @@ void Body::assign(Stmt& statement)
         add(cpp::assign(target, cpp::name("janus::Unit{}")));
 }
 
-void Body::compound_assign(Assign& made, cpp::Expr const& target)
+void Statements::compound_assign(Assign& made, cpp::Expr const& target)
 {
-    if (!module_.wrap && facts_.counts(made))
+    if (!module_.wrap && body_.facts.counts(made))
         return add(cpp::expression(cpp::prefix("++", target)));
     TypeRef const type = made.target->type;
     if (may_change(*made.value, *made.target)) {
         cpp::Expr old = cpp::name(temporary("before", type, target));
-        return add(cpp::assign(
-            target, compute(made.op, std::move(old), value(*made.value, use_pass), type)));
+        return add(
+            cpp::assign(target, parts_.operators.compute(made.op, std::move(old),
+                                                         value(*made.value, use_pass), type)));
     }
     bool const joins = type->kind == TypeKind::structure &&
                        (made.op == BinaryOp::add || made.op == BinaryOp::concatenate);
@@ -251,25 +258,25 @@ void Body::compound_assign(Assign& made, cpp::Expr const& target)
     if (joins && is_list(type))
         return add(cpp::expression(cpp::method(target, "extend", {std::move(operand)})));
     if (joins || is_float(type) || type->kind == TypeKind::variants) {
-        cpp::Expr whole = compute(made.op, target, operand, type);
+        cpp::Expr whole = parts_.operators.compute(made.op, target, operand, type);
         bool const symbol = whole.kind == cpp::ExprKind::binary;
         return add(cpp::expression(symbol ? cpp::binary(whole.text + "=", target, operand)
                                           : cpp::binary("=", target, std::move(whole))));
     }
-    add(cpp::assign(target, compute(made.op, target, std::move(operand), type)));
+    add(cpp::assign(target, parts_.operators.compute(made.op, target, std::move(operand), type)));
 }
 
-void Body::defer(Stmt& statement)
+void Statements::defer(Stmt& statement)
 {
     auto& made = as<Defer>(statement);
     for (Let* evaluated : made.evaluated)
         let(*evaluated);
     for (Local const* used : local_usage_in(*made.body).used)
-        deferred_.insert(used);
+        body_.deferred.insert(used);
     cpp::Lambda lambda;
     lambda.captures.push_back("&");
     FunctionShape const shape = std::exchange(shape_, {nullptr, false, false, shape_.actor});
-    lambda.body = into_block(*made.body, Target{});
+    lambda.body = parts_.targets.into_block(*made.body, Target{});
     shape_ = shape;
     std::string const name = names_.make("deferred");
     cpp::Expr cleanup = cpp::construct("", {cpp::lambda(std::move(lambda))});

@@ -1,6 +1,8 @@
 // Loops whose rounds only compute, and briefly: fairness and sharing are seen to outside of them
 // (decision 83).
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/tight_loop.hpp"
+
+#include "lowering/bodies/parts.hpp"
 
 #include <algorithm>
 
@@ -130,12 +132,12 @@ void replace_jumps_by_returns(std::vector<cpp::Stmt>& body)
 
 } // namespace
 
-bool Body::is_strip_mined(Stmt& loop) const
+bool TightLoops::is_strip_mined(Stmt& loop) const
 {
-    return may_yield(loop) && !turn_.empty() && constant_time_iteration(loop);
+    return may_yield(loop) && !body_.turn.empty() && constant_time_iteration(loop);
 }
 
-Body::TightLoop Body::open_loop(Stmt& loop, std::optional<cpp::Expr> positions)
+TightLoop TightLoops::open_loop(Stmt& loop, std::optional<cpp::Expr> positions)
 {
     names_.open();
     TightLoop tight;
@@ -165,15 +167,13 @@ Body::TightLoop Body::open_loop(Stmt& loop, std::optional<cpp::Expr> positions)
     return tight;
 }
 
-/// Numbers that only this function reaches are copied, so that no write to an element can change
-/// them. Those that the loop changes go back at its end (scalar promotion), which a panic skips.
-void Body::keep_in_registers(Expr& part, Computation const& iteration, TightLoop& tight)
+void TightLoops::keep_in_registers(Expr& part, Computation const& iteration, TightLoop& tight)
 {
-    bool const lends = std::ranges::any_of(usage_.bound, &Local::reference);
+    bool const lends = std::ranges::any_of(body_.usage.bound, &Local::reference);
     for (Local const* local : local_usage_in(part).used) {
         if (lends && (local->mutable_ || local->assigned))
             continue; // it may have a second name
-        cpp::Expr const outside = locals_.contains(local) ? locals_[local] : cpp::Expr();
+        cpp::Expr const outside = body_.locals.contains(local) ? body_.locals[local] : cpp::Expr();
         if (!iteration.variables.contains(local) || !is_numeric(local->type) ||
             local->shared_cell || local->reference || local->self ||
             local->kind > LocalKind::parameter || outside.kind != cpp::ExprKind::name ||
@@ -181,16 +181,16 @@ void Body::keep_in_registers(Expr& part, Computation const& iteration, TightLoop
             continue;
         if (!iteration.variables.at(local).is_written) {
             tight.constants.push_back(outside.text);
-        } else if (!tight.strips.empty() && !deferred_.contains(local)) {
+        } else if (!tight.strips.empty() && !body_.deferred.contains(local)) {
             std::string const name =
                 names_.make_for_outer_scope(temporary_name(outside.text, "copy"));
             tight.numbers.push_back({module_.spell(local->type), name, outside});
-            locals_[local] = cpp::name(name);
+            body_.locals[local] = cpp::name(name);
         }
     }
 }
 
-std::vector<Body::HoistedList> Body::hoist(Computation const& iteration, bool also_to_read)
+std::vector<HoistedList> TightLoops::hoist(Computation const& iteration, bool also_to_read)
 {
     std::vector<std::pair<Index const*, ListPath>> found;
     for (Index const* element : iteration.elements) {
@@ -216,25 +216,24 @@ std::vector<Body::HoistedList> Body::hoist(Computation const& iteration, bool al
                             path.row ? std::optional(value(*path.row)) : std::nullopt,
                             {}});
         }
-        hoisted_[element].list = name;
+        body_.hoisted[element].list = name;
     }
     return made;
 }
 
-/// Of elements at the loop's own variable, or at one that never changes.
-void Body::prove_bounds(For& loop, Computation const& iteration, TightLoop& tight)
+void TightLoops::prove_bounds(For& loop, Computation const& iteration, TightLoop& tight)
 {
     std::set<std::pair<std::string, Local const*>> proved;
     for (Index const* element : iteration.elements) {
         Local const* const at = local_of(element->index);
         bool const counts = loop.pattern->kind == PatternKind::binding &&
                             as<BindingPattern>(*loop.pattern).local == at;
-        if (!hoisted_.contains(element) || !(counts || iteration.variables.contains(at)) ||
+        if (!body_.hoisted.contains(element) || !(counts || iteration.variables.contains(at)) ||
             effect_of(*element->index) != Effect::none)
             continue;
         if (tight.in_bounds.empty())
             tight.in_bounds = names_.make_for_outer_scope("in_bounds");
-        Hoisted& hoisted = hoisted_[element];
+        HoistedAccess& hoisted = body_.hoisted[element];
         hoisted.in_bounds = tight.in_bounds;
         if (proved.emplace(hoisted.list, at).second)
             std::ranges::find(tight.lists, hoisted.list, &HoistedList::name)
@@ -242,9 +241,9 @@ void Body::prove_bounds(For& loop, Computation const& iteration, TightLoop& tigh
     }
 }
 
-cpp::Expr Body::hoisted_element(Index const& element, std::string access, cpp::Expr at)
+cpp::Expr TightLoops::hoisted_element(Index const& element, std::string access, cpp::Expr at)
 {
-    Hoisted const& hoisted = hoisted_[&element];
+    HoistedAccess const& hoisted = body_.hoisted[&element];
     std::vector arguments{std::move(at)};
     if (!hoisted.in_bounds.empty())
         arguments.push_back(cpp::name(hoisted.in_bounds));
@@ -252,7 +251,7 @@ cpp::Expr Body::hoisted_element(Index const& element, std::string access, cpp::E
 }
 
 /// Returns the call of `janus::run_strip` that replaces a range-for loop over one strip.
-cpp::Stmt Body::run_strip(cpp::Stmt loop, TightLoop const& tight)
+cpp::Stmt TightLoops::run_strip(cpp::Stmt loop, TightLoop const& tight)
 {
     cpp::Lambda body;
     body.body = std::move(loop.body);
@@ -289,7 +288,7 @@ cpp::Stmt Body::run_strip(cpp::Stmt loop, TightLoop const& tight)
 
 /// Returns the declarations of the hoisted lists followed by the loop. This form serves the loops
 /// that `janus::run_strip` cannot run, because they have no strips or may leave the function.
-Body::Stmts Body::with_hoisted_lists(cpp::Stmt loop, TightLoop const& tight)
+Stmts TightLoops::with_hoisted_lists(cpp::Stmt loop, TightLoop const& tight)
 {
     Stmts made;
     std::vector<cpp::Expr> checks;
@@ -320,7 +319,7 @@ Body::Stmts Body::with_hoisted_lists(cpp::Stmt loop, TightLoop const& tight)
     return {cpp::expression(cpp::call("janus::outlined", {cpp::lambda(std::move(lambda))}))};
 }
 
-void Body::add_loop(cpp::Stmt made, TightLoop tight)
+void TightLoops::add_loop(cpp::Stmt made, TightLoop tight)
 {
     cpp::Stmt outer = cpp::statement(cpp::StmtKind::block);
     bool const in_strips = !tight.strips.empty();
@@ -330,21 +329,21 @@ void Body::add_loop(cpp::Stmt made, TightLoop tight)
         outer.kind = cpp::StmtKind::count;
         outer.first.push_back(
             cpp::declare("auto", tight.strips,
-                         cpp::call("janus::Strips", {cpp::name(turn_), std::move(items)})));
+                         cpp::call("janus::Strips", {cpp::name(body_.turn), std::move(items)})));
         outer.value = cpp::method(strips, "remain", {});
-        outer.body.push_back(await_turn());
+        outer.body.push_back(parts_.loops.await_turn());
     }
     if (in_strips || !tight.lists.empty())
-        made.span = pending_.span;
+        made.span = body_.pending.span;
     if (in_strips && tight.is_outlined)
         outer.body.push_back(run_strip(std::move(made), tight));
     else
         std::ranges::move(with_hoisted_lists(std::move(made), tight),
                           std::back_inserter(outer.body));
     names_.close();
-    hoisted_.clear();
+    body_.hoisted.clear();
     for (auto& [local, outside] : tight.copied)
-        locals_[local] = std::move(outside);
+        body_.locals[local] = std::move(outside);
     add(std::move(outer.body.size() == 1 ? outer.body[0] : outer));
 }
 

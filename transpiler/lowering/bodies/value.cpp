@@ -1,5 +1,6 @@
-#include "lowering/bodies/body.hpp"
+#include "lowering/bodies/value.hpp"
 
+#include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
 #include "lowering/values/written_order.hpp"
@@ -31,14 +32,14 @@ std::string case_type(ModuleContext const& module, TypeRef owner, Case const& on
            "::" + case_name(one, *owner->variants);
 }
 
-cpp::Expr Body::value(Expr& expression, Use use)
+cpp::Expr Values::value(Expr& expression, Use use)
 {
-    if (auto const known = evaluated_.find(&expression); known != evaluated_.end())
+    if (auto const known = body_.evaluated.find(&expression); known != body_.evaluated.end())
         return known->second;
-    if (expression.copies_objects && separated_ != &expression) {
-        Expr const* const outer = std::exchange(separated_, &expression);
+    if (expression.copies_objects && body_.separated != &expression) {
+        Expr const* const outer = std::exchange(body_.separated, &expression);
         cpp::Expr shared = value(expression, use_take);
-        separated_ = outer;
+        body_.separated = outer;
         return cpp::call("janus::separated", {std::move(shared)});
     }
     // C++ has no value of what does not come back, nor of what comes back with nothing.
@@ -50,7 +51,7 @@ cpp::Expr Body::value(Expr& expression, Use use)
     return cpp::name(never ? "janus::Never{}" : "janus::Unit{}");
 }
 
-cpp::Expr Body::written(Expr& expression, Use use)
+cpp::Expr Values::written(Expr& expression, Use use)
 {
     switch (expression.kind) {
     case ExprKind::integer:
@@ -73,13 +74,13 @@ cpp::Expr Body::written(Expr& expression, Use use)
     case ExprKind::global:
         return global(*as<GlobalRef>(expression).global);
     case ExprKind::function_reference:
-        return confined(expression, function_value(expression));
+        return parts_.closures.confined(expression, parts_.calls.function_value(expression));
     case ExprKind::self_reference:
         return cpp::call("janus::self<" + module_.spell(*shape_.actor) + ">", {});
     case ExprKind::call:
-        return end_loans(expression, call(expression));
+        return parts_.loans.end_loans(expression, parts_.calls.call(expression));
     case ExprKind::call_value:
-        return end_loans(expression, call_value(expression));
+        return parts_.loans.end_loans(expression, parts_.calls.call_value(expression));
     case ExprKind::field:
         return field(expression, use);
     case ExprKind::tuple_element: {
@@ -89,36 +90,35 @@ cpp::Expr Body::written(Expr& expression, Use use)
     }
     case ExprKind::index: {
         auto& made = as<Index>(expression);
-        if (hoisted_.contains(&made))
-            return hoisted_element(made, "at", value(*made.index, use_pass));
-        auto parts =
-            operands({{made.base, use_read, true}, {made.index, use_pass}}, Order::left_to_right);
+        if (body_.hoisted.contains(&made))
+            return parts_.tight_loops.hoisted_element(made, "at", value(*made.index, use_pass));
+        auto parts = operands({{made.base, use_read, true}, {made.index, use_pass}},
+                              OperandOrder::left_to_right);
         return element(made, parts[0], parts[1], !is_constant(*made.base));
     }
     case ExprKind::slice:
-        return slice(expression);
+        return parts_.places.slice(expression);
     case ExprKind::unary:
-        return unary(expression);
+        return parts_.operators.unary(expression);
     case ExprKind::binary:
-        return binary(expression);
+        return parts_.operators.binary(expression);
     case ExprKind::and_:
     case ExprKind::or_:
-        return logical(expression);
+        return parts_.operators.logical(expression);
     case ExprKind::convert:
-        return convert(expression, use);
+        return parts_.operators.convert(expression, use);
     default:
         return composed_value(expression, use);
     }
 }
 
-/// Whether C++ sees the expression, which is looked at, as constant. False if in doubt.
-bool Body::is_constant(Expr const& expression) const
+bool Values::is_constant(Expr const& expression) const
 {
     switch (expression.kind) {
     case ExprKind::local: {
         Local const& local = *as<LocalRef>(expression).local;
         return !local.mutable_ && !local.assigned && !local.shared_cell && !local.reference &&
-               !local.stands_for && !owned_.contains(&local);
+               !local.stands_for && !body_.owned.contains(&local);
     }
     case ExprKind::global:
         return !as<GlobalRef>(expression).global->mutable_ &&
@@ -139,9 +139,7 @@ bool Body::is_constant(Expr const& expression) const
     }
 }
 
-/// Fixed arrays are plain C++ ones, which check nothing by themselves. `reads`: what can be written
-/// is only looked at. Its `[]` would first make a shared list or map its own.
-cpp::Expr Body::element(semantics::Index const& made, cpp::Expr base, cpp::Expr at, bool reads)
+cpp::Expr Values::element(semantics::Index const& made, cpp::Expr base, cpp::Expr at, bool reads)
 {
     TypeRef const type = made.base->type;
     bool const shares = type->kind == TypeKind::structure &&
@@ -156,26 +154,26 @@ cpp::Expr Body::element(semantics::Index const& made, cpp::Expr base, cpp::Expr 
     return cpp::call("janus::element", {std::move(base), std::move(at)});
 }
 
-cpp::Expr Body::composed_value(Expr& expression, Use use)
+cpp::Expr Values::composed_value(Expr& expression, Use use)
 {
     switch (expression.kind) {
     case ExprKind::construct:
         return record(expression);
     case ExprKind::construct_case:
-        return construct_case(expression, bare_case_ != &expression);
+        return construct_case(expression, body_.bare_case != &expression);
     case ExprKind::enum_case:
         return enum_case(expression);
     case ExprKind::tuple:
         // Its constructor sees references, so what is read first must be kept.
         return literal_of(module_.spell(expression.type), as<Many>(expression).elements,
-                          Order::unspecified);
+                          OperandOrder::unspecified);
     case ExprKind::list:
         return literal_of(module_.spell(expression.type), as<Many>(expression).elements,
-                          Order::left_to_right);
+                          OperandOrder::left_to_right);
     case ExprKind::repeat: {
         auto& made = as<Repeat>(expression);
         auto parts =
-            operands({{made.value, use_store}, {made.count, use_pass}}, Order::unspecified);
+            operands({{made.value, use_store}, {made.count, use_pass}}, OperandOrder::unspecified);
         if (expression.type->kind == TypeKind::array)
             return cpp::call("janus::filled<" + module_.spell(expression.type) + ">", {parts[0]});
         return cpp::call(module_.spell(expression.type) + "::repeated", parts);
@@ -184,19 +182,20 @@ cpp::Expr Body::composed_value(Expr& expression, Use use)
         return map(expression);
     case ExprKind::range: {
         auto& made = as<RangeValue>(expression);
-        auto parts = operands({{made.low, use_read}, {made.high, use_pass}}, Order::unspecified);
+        auto parts =
+            operands({{made.low, use_read}, {made.high, use_pass}}, OperandOrder::unspecified);
         return cpp::call(made.exclusive ? "janus::range_until" : "janus::range", parts);
     }
     case ExprKind::closure:
-        return confined(expression, closure(expression));
+        return parts_.closures.confined(expression, parts_.closures.closure(expression));
     case ExprKind::interpolation:
         return interpolation(expression);
     case ExprKind::intrinsic:
-        return intrinsic(expression, use);
+        return parts_.intrinsics.intrinsic(expression, use);
     case ExprKind::propagate:
-        return propagate(expression, use);
+        return parts_.control_flow.propagate(expression, use);
     case ExprKind::spawn_task:
-        return spawn_task(expression);
+        return parts_.regions.spawn_task(expression);
     case ExprKind::if_:
     case ExprKind::nursery:
     case ExprKind::select:
@@ -212,7 +211,7 @@ cpp::Expr Body::composed_value(Expr& expression, Use use)
     }
 }
 
-cpp::Expr Body::branching_value(Expr& expression, Use use)
+cpp::Expr Values::branching_value(Expr& expression, Use use)
 {
     if (expression.kind == ExprKind::block && as<Block>(expression).statements.empty() &&
         as<Block>(expression).value)
@@ -227,7 +226,7 @@ cpp::Expr Body::branching_value(Expr& expression, Use use)
     target.kind = Target::Kind::declare;
     target.type = module_.spell(expression.type);
     target.name = names_.make("value");
-    temporaries_.insert(target.name);
+    body_.temporaries.insert(target.name);
     into(expression, target);
     cpp::Expr made = cpp::name(target.name);
     return use.taken && !is_small(expression.type) ? cpp::move(made) : made;
@@ -274,10 +273,11 @@ bool is_safe_in_conditional(Expr const& branch)
 
 } // namespace
 
-std::optional<cpp::Expr> Body::simple_branching(Expr& expression, Use use)
+std::optional<cpp::Expr> Values::simple_branching(Expr& expression, Use use)
 {
     Use const part{true, use.taken};
-    if (expression.kind == ExprKind::if_ && !is_void(expression.type) && is_simple(expression)) {
+    if (expression.kind == ExprKind::if_ && !is_void(expression.type) &&
+        parts_.targets.is_simple(expression)) {
         auto& choice = as<If>(expression);
         if (choice.pattern || !choice.otherwise || is_chain(*choice.otherwise) ||
             never_ends(*choice.then) || never_ends(*choice.otherwise) ||
@@ -299,71 +299,71 @@ std::optional<cpp::Expr> Body::simple_branching(Expr& expression, Use use)
     if (expression.kind == ExprKind::coalesce) {
         auto& made = as<Coalesce>(expression);
         if (effect_of(*made.otherwise) > Effect::reads || made.otherwise->type != expression.type ||
-            expression.type->kind == TypeKind::option || !is_simple(*made.otherwise))
+            expression.type->kind == TypeKind::option || !parts_.targets.is_simple(*made.otherwise))
             return std::nullopt;
-        auto parts =
-            operands({{made.operand, use_read}, {made.otherwise, use_store}}, Order::left_to_right);
+        auto parts = operands({{made.operand, use_read}, {made.otherwise, use_store}},
+                              OperandOrder::left_to_right);
         return cpp::method(parts[0], "unwrap_or", {parts[1]});
     }
     if (expression.kind == ExprKind::catch_) {
         auto& made = as<Catch>(expression);
         if (is_void(expression.type) || made.handler->type != expression.type ||
             made.operand->type->arguments[0] != expression.type ||
-            effect_of(*made.handler) > Effect::reads || !is_simple(*made.handler))
+            effect_of(*made.handler) > Effect::reads || !parts_.targets.is_simple(*made.handler))
             return std::nullopt;
-        auto parts =
-            operands({{made.operand, use_read}, {made.handler, use_store}}, Order::left_to_right);
+        auto parts = operands({{made.operand, use_read}, {made.handler, use_store}},
+                              OperandOrder::left_to_right);
         return cpp::method(parts[0], "unwrap_or", {parts[1]});
     }
     return std::nullopt;
 }
 
-cpp::Expr Body::spelled(Local const& local, Span span)
+cpp::Expr Values::spelled(Local const& local, Span span)
 {
-    auto const found = locals_.find(&local);
+    auto const found = body_.locals.find(&local);
     bool const of_actor =
         local.kind == LocalKind::state || local.kind == LocalKind::actor_parameter;
-    if (found != locals_.end() && of_actor && !actor_object_.empty())
-        return cpp::arrow(cpp::name(actor_object_), found->second.text);
-    if (found != locals_.end())
+    if (found != body_.locals.end() && of_actor && !body_.actor_object.empty())
+        return cpp::arrow(cpp::name(body_.actor_object), found->second.text);
+    if (found != body_.locals.end())
         return found->second;
     module_.unsupported(span, "using `" + std::string(local.name) + "` here");
     return cpp::name(spell_name(local.name));
 }
 
-bool Body::is_last_use(Expr const& read) const
+bool Values::is_last_use(Expr const& read) const
 {
-    return std::binary_search(last_uses_.begin(), last_uses_.end(), &read, std::less<>{});
+    return std::binary_search(body_.last_uses.begin(), body_.last_uses.end(), &read, std::less<>{});
 }
 
-cpp::Expr Body::global_variable(Global const& variable) const
+cpp::Expr Values::global_variable(Global const& variable) const
 {
     cpp::Expr name = cpp::name(module_.spell(variable));
     bool const changes = variable.mutable_ || variable.deferred;
     return changes ? cpp::call("janus::node_local", {std::move(name)}) : name;
 }
 
-cpp::Expr Body::global(Global const& read) const
+cpp::Expr Values::global(Global const& read) const
 {
     cpp::Expr name = global_variable(read);
     return read.deferred ? cpp::method(std::move(name), "value", {}) : name;
 }
 
-cpp::Expr Body::local(Expr const& expression, Use use)
+cpp::Expr Values::local(Expr const& expression, Use use)
 {
     Local const& local = *as<LocalRef>(expression).local;
     cpp::Expr made = spelled(local, expression.span);
     if (local.shared_cell && local.kind == LocalKind::variable)
         made = cpp::prefix("*", std::move(made));
     // Copied into a message, the waiting end of a reply becomes a sending one; elsewhere it stays.
-    if (use.taken && reply_receivers_.contains(&local))
+    if (use.taken && body_.reply_receivers.contains(&local))
         return sends_ ? made : cpp::method(std::move(made), "held", {});
-    bool const moves = use.taken && owned_.contains(&local) && !local.shared_cell &&
+    bool const moves = use.taken && body_.owned.contains(&local) && !local.shared_cell &&
                        is_last_use(expression) && !is_small(local.type);
     return moves ? cpp::move(std::move(made)) : made;
 }
 
-cpp::Expr Body::field(Expr& expression, Use)
+cpp::Expr Values::field(Expr& expression, Use)
 {
     auto& access = as<FieldAccess>(expression);
     cpp::Expr base = value(*access.base, use_read);
@@ -371,7 +371,7 @@ cpp::Expr Body::field(Expr& expression, Use)
     return access.field->boxed ? cpp::prefix("*", std::move(made)) : made;
 }
 
-cpp::Expr Body::interpolation(Expr& expression)
+cpp::Expr Values::interpolation(Expr& expression)
 {
     auto& made = as<Interpolation>(expression);
     std::vector<Operand> wanted;
@@ -379,7 +379,7 @@ cpp::Expr Body::interpolation(Expr& expression)
         if (part.value)
             wanted.push_back({part.value, use_read});
     }
-    auto parts = operands(wanted, Order::unspecified, &expression);
+    auto parts = operands(wanted, OperandOrder::unspecified, &expression);
     std::vector<cpp::Expr> texts;
     std::size_t next = 0;
     for (InterpolationPart& part : made.parts) {
@@ -396,7 +396,7 @@ cpp::Expr Body::interpolation(Expr& expression)
     return cpp::call("janus::concat", std::move(texts));
 }
 
-cpp::Expr Body::literal_of(std::string type, std::span<Expr* const> elements, Order order)
+cpp::Expr Values::literal_of(std::string type, std::span<Expr* const> elements, OperandOrder order)
 {
     std::vector<Operand> wanted;
     for (Expr* element : elements)
@@ -404,7 +404,7 @@ cpp::Expr Body::literal_of(std::string type, std::span<Expr* const> elements, Or
     return cpp::construct(std::move(type), operands(wanted, order));
 }
 
-cpp::Expr Body::record(Expr& expression)
+cpp::Expr Values::record(Expr& expression)
 {
     auto& made = as<Construct>(expression);
     auto const& fields = expression.type->structure->fields;
@@ -414,28 +414,29 @@ cpp::Expr Body::record(Expr& expression)
     for (std::size_t const i : order)
         wanted.push_back({made.fields[i], fields[i].boxed ? use_take : use_store});
     bool const reordered = !std::is_sorted(order.begin(), order.end());
-    auto parts = operands(wanted, reordered ? Order::unspecified : Order::left_to_right);
+    auto parts =
+        operands(wanted, reordered ? OperandOrder::unspecified : OperandOrder::left_to_right);
     std::vector<cpp::Expr> given(parts.size());
     for (std::size_t at = 0; at < order.size(); ++at)
         given[order[at]] = std::move(parts[at]);
     return cpp::construct(module_.spell(expression.type), std::move(given));
 }
 
-cpp::Expr Body::map(Expr& expression)
+cpp::Expr Values::map(Expr& expression)
 {
     auto& made = as<MapLiteral>(expression);
     std::vector<Operand> wanted;
     for (Expr* entry : made.entries)
         wanted.push_back({entry, use_store});
     // The constructor of an entry sees references, as that of a tuple does.
-    auto parts = operands(wanted, Order::unspecified);
+    auto parts = operands(wanted, OperandOrder::unspecified);
     std::vector<cpp::Expr> pairs;
     for (std::size_t i = 0; i + 1 < parts.size(); i += 2)
         pairs.push_back(cpp::construct("", {parts[i], parts[i + 1]}));
     return cpp::construct(module_.spell(expression.type), std::move(pairs));
 }
 
-cpp::Expr Body::enum_case(Expr& expression)
+cpp::Expr Values::enum_case(Expr& expression)
 {
     Case const& chosen = *as<EnumCase>(expression).case_;
     Variants const& variants = *expression.type->variants;
@@ -445,8 +446,7 @@ cpp::Expr Body::enum_case(Expr& expression)
     return cpp::construct(type, {cpp::construct(case_type(module_, expression.type, chosen), {})});
 }
 
-/// `whole`: a value of the variants type; otherwise the case alone, as `send` takes it.
-cpp::Expr Body::construct_case(Expr& expression, bool whole)
+cpp::Expr Values::construct_case(Expr& expression, bool whole)
 {
     auto& made = as<ConstructCase>(expression);
     std::string const type = module_.spell(expression.type);
@@ -459,7 +459,8 @@ cpp::Expr Body::construct_case(Expr& expression, bool whole)
     bool const reordered = !std::is_sorted(order.begin(), order.end());
     bool const around =
         std::exchange(sends_, sends_ || expression.type->variants->kind == VariantsKind::message);
-    auto given = operands(wanted, reordered ? Order::unspecified : Order::left_to_right);
+    auto given =
+        operands(wanted, reordered ? OperandOrder::unspecified : OperandOrder::left_to_right);
     sends_ = around;
     std::vector<cpp::Expr> fields(order.size(), cpp::construct("", {}));
     std::size_t next = 0;

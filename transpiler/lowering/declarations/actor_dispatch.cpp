@@ -12,8 +12,6 @@ using namespace semantics;
 
 namespace {
 
-using Stmts = std::vector<cpp::Stmt>;
-
 bool is_plain_binding(Pattern const* pattern)
 {
     return pattern && pattern->kind == PatternKind::binding && !as<BindingPattern>(*pattern).inner;
@@ -143,7 +141,7 @@ private:
         for (LoweredArm const& arm : arms_) {
             Body tester(module_, locals_, shape_of_guards());
             bind_members(module_, actor_, tester);
-            Body::Bindings bindings;
+            Bindings bindings;
             tester.test(*arm.arm->pattern, cpp::name(message), bindings);
             if (add_arm_call(arm, message, tester, bindings, body))
                 return body;
@@ -175,7 +173,7 @@ private:
             for (Pattern* pattern : alternatives(one, *arm->arm->pattern)) {
                 Body tester(module_, locals_, shape_of_guards());
                 bind_members(module_, actor_, tester);
-                Body::Bindings bindings;
+                Bindings bindings;
                 bind_payload(subject, *pattern, payload, fields, tester, bindings);
                 if (add_arm_call(*arm, subject.message, tester, bindings, body))
                     return true;
@@ -210,7 +208,7 @@ private:
     }
 
     void bind_payload(Subject const& subject, Pattern& pattern, cpp::Expr const& payload,
-                      std::vector<cpp::Expr> const& fields, Body& tester, Body::Bindings& bindings)
+                      std::vector<cpp::Expr> const& fields, Body& tester, Bindings& bindings)
     {
         if (pattern.kind == PatternKind::binding && as<BindingPattern>(pattern).inner) {
             auto& named = as<BindingPattern>(pattern);
@@ -235,7 +233,7 @@ private:
 
     /// `if (…) { return on_Case(…); }`; true if there is no condition.
     bool add_arm_call(LoweredArm const& lowered, std::string const& message, Body& tester,
-                      Body::Bindings& bindings, Stmts& body)
+                      Bindings& bindings, Stmts& body)
     {
         Arm& arm = *lowered.arm;
         if (actor_.message_local)
@@ -274,7 +272,7 @@ private:
                 body.push_back(std::move(statement));
             return !guard_leaves;
         }
-        body.push_back(cpp::if_(Body::all_of(std::move(bindings.conditions)), std::move(calling)));
+        body.push_back(cpp::if_(all_of(std::move(bindings.conditions)), std::move(calling)));
         return false;
     }
 

@@ -12,8 +12,6 @@ using namespace semantics;
 
 namespace {
 
-using Stmts = std::vector<cpp::Stmt>;
-
 class Handler {
 public:
     Handler(ModuleContext& module, Actor& actor, cpp::Actor& made)
@@ -77,7 +75,7 @@ private:
         LocalUsage usage = local_usage_in(*arm.body);
         if (arm.names_message)
             add_message(*actor_.message_local, usage, body, names, made);
-        Body::Bindings bindings;
+        Bindings bindings;
         body.test(*arm.pattern, cpp::name("message"), bindings);
         for (auto const& [local, path] : bindings.locals)
             add_parameter(*local, usage, body, names, made, lowered);

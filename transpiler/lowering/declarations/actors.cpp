@@ -141,7 +141,7 @@ private:
         made.result = member.type;
         made.comments = module_.comments.take(actor_.span.end, field.span.begin);
         made.body = std::move(before);
-        made.body.push_back(cpp::jump("return", Body::returned(std::move(value))));
+        made.body.push_back(cpp::jump("return", return_operand(std::move(value))));
         cpp::Expr call = cpp::call(made.name, {});
         initials_.push_back(std::move(made));
         return call;

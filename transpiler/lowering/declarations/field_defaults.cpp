@@ -120,7 +120,7 @@ void add_functions(ModuleContext& module, Fields const& fields, std::string cons
         cpp::Expr value = field.boxed ? body.lower_argument(*field.initial, before)
                                       : body.lower_value(*field.initial, before);
         made.body = std::move(before);
-        made.body.push_back(cpp::jump("return", Body::returned(std::move(value))));
+        made.body.push_back(cpp::jump("return", return_operand(std::move(value))));
         made.body.front().span = field.initial->span;
         functions.push_back(std::move(made));
     }

@@ -192,7 +192,7 @@ void lower_global(ModuleContext& module, Global& global, cpp::Unit& unit)
         initial.name = made.name + "_initial";
         initial.result = made.type;
         initial.body = std::move(before);
-        initial.body.push_back(cpp::jump("return", Body::returned(std::move(made.value))));
+        initial.body.push_back(cpp::jump("return", return_operand(std::move(made.value))));
         if (global.declaration.file == module.module.file)
             initial.body.front().span = global.declaration;
         made.value = cpp::call("janus::first_value", {cpp::name(initial.name)});

@@ -88,7 +88,7 @@ private:
         lambda.captures.push_back("&");
         lambda.result = module_.spell(expression.type);
         lambda.body = std::move(before);
-        lambda.body.push_back(cpp::jump("return", Body::returned(std::move(made))));
+        lambda.body.push_back(cpp::jump("return", return_operand(std::move(made))));
         return cpp::call(cpp::lambda(std::move(lambda)), {});
     }
 

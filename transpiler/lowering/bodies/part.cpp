@@ -1,0 +1,92 @@
+#include "lowering/bodies/part.hpp"
+
+#include "lowering/bodies/parts.hpp"
+#include "semantics/analyse/overlap.hpp"
+
+namespace janus::lowering {
+
+using namespace semantics;
+
+cpp::Stmt declaration(std::string type, std::string name, cpp::Expr value)
+{
+    std::string const plain = type.ends_with(" const") ? type.substr(0, type.size() - 6) : type;
+    cpp::Stmt made = cpp::declare(std::move(type), std::move(name), std::move(value));
+    if (made.value.kind != cpp::ExprKind::construct || made.value.text != plain)
+        return made;
+    made.braced = true;
+    made.value.text.clear();
+    made.has_value = !made.value.parts.empty();
+    if (!made.has_value)
+        made.braced = plain.starts_with("janus::");
+    return made;
+}
+
+cpp::Expr return_operand(cpp::Expr value)
+{
+    bool const moved = value.kind == cpp::ExprKind::call && value.parts.size() == 2 &&
+                       value.parts[0].text == "std::move" &&
+                       value.parts[1].kind == cpp::ExprKind::name;
+    return moved ? value.parts[1] : value;
+}
+
+void BodyPart::add(cpp::Stmt statement)
+{
+    if (!body_.pending.span.empty()) {
+        if (body_.pending.span.file == module_.module.file)
+            statement.span = body_.pending.span;
+        body_.pending.span = {};
+    }
+    if (!body_.pending.comments.empty()) {
+        statement.comments.insert(statement.comments.begin(), body_.pending.comments.begin(),
+                                  body_.pending.comments.end());
+        body_.pending.comments.clear();
+    }
+    body_.out->push_back(std::move(statement));
+}
+
+void BodyPart::add_all(Stmts statements)
+{
+    body_.out->insert(body_.out->end(), std::make_move_iterator(statements.begin()),
+                      std::make_move_iterator(statements.end()));
+}
+
+std::string BodyPart::temporary(std::string_view hint, TypeRef type, cpp::Expr value)
+{
+    return declare_temporary(names_.make(hint), type, std::move(value));
+}
+
+std::string BodyPart::declare_temporary(std::string name, TypeRef type, cpp::Expr value)
+{
+    body_.temporaries.insert(name);
+    add(declaration(module_.spell(type), name, std::move(value)));
+    return name;
+}
+
+bool BodyPart::is_temporary(cpp::Expr const& text) const
+{
+    return text.kind == cpp::ExprKind::name && body_.temporaries.contains(text.text);
+}
+
+bool BodyPart::is_changed_by(Accesses const& code, Expr const& value) const
+{
+    return semantics::may_change(module_.program, code, value) ||
+           may_change_elements(module_.program, code, value);
+}
+
+cpp::Expr BodyPart::value(Expr& expression, Use use)
+{
+    return parts_.values.value(expression, use);
+}
+
+void BodyPart::into(Expr& expression, Target const& target)
+{
+    parts_.targets.into(expression, target);
+}
+
+std::vector<cpp::Expr> BodyPart::operands(std::vector<Operand> const& wanted, OperandOrder order,
+                                          Expr const* operation)
+{
+    return parts_.operands.operands(wanted, order, operation);
+}
+
+} // namespace janus::lowering
