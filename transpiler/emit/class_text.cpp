@@ -58,13 +58,13 @@ std::string class_text(cpp::Lines const& doc, std::string const& name, std::stri
     return render("class.hpp.in", fields);
 }
 
-/// A blank line between two groups of members.
+/// Joins two groups of members with a blank line.
 std::string joined_groups(std::string const& first, std::string const& second)
 {
     return first + (first.empty() || second.empty() ? "" : "\n") + second;
 }
 
-/// "static constexpr std::array<std::string_view, 1> name{"a"};"
+/// Returns a declaration like `static constexpr std::array<std::string_view, 1> name{"a"};`.
 std::string names_text(std::string const& name, std::vector<std::string> const& names)
 {
     std::vector<std::string> items;
@@ -75,7 +75,7 @@ std::string names_text(std::string const& name, std::vector<std::string> const& 
                      items, "};", 4);
 }
 
-/// `"shop.Cart"`; of a generic grain with the types it is used with.
+/// Returns each name as a literal like `"shop.Cart"`. A generic grain adds its type arguments.
 std::vector<std::string> stored_names(cpp::Actor const& actor,
                                       std::vector<std::string> const& names)
 {

@@ -1,5 +1,5 @@
-//! Actors and supervisors as text: class, traits, and what the source defines of them beside their
-//! functions. Pure.
+//! Prints actors and supervisors: their classes, their traits, and the members that the source file
+//! defines in addition to their functions.
 #pragma once
 
 #include "lowering/cpp_unit.hpp"
@@ -10,14 +10,15 @@ namespace janus::emit {
 
 std::string actor_class_text(lowering::cpp::Actor const& actor);
 std::string actor_traits_text(lowering::cpp::Actor const& actor);
-/// The definition of `run`.
+/// Returns the definition of `run`.
 std::string actor_run_text(lowering::cpp::Actor const& actor);
 
 std::string supervisor_class_text(lowering::cpp::Supervisor const& supervisor);
 std::string supervisor_traits_text(lowering::cpp::Supervisor const& supervisor);
-/// The definition of `children`.
+/// Returns the definition of `children`.
 std::string supervisor_children_text(lowering::cpp::Supervisor const& supervisor);
-/// The explicit instantiation that spares all users of a grain its code; empty for other actors.
+/// Returns the explicit instantiation for a grain, so that its users need not compile its tables.
+/// Returns an empty string for other actors.
 std::string grain_type_text(lowering::cpp::Actor const& actor);
 
 } // namespace janus::emit

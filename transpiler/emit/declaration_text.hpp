@@ -1,4 +1,4 @@
-//! Pieces of C++ that header and source share: signatures, lists that wrap, namespaces. Pure.
+//! Prints the pieces that headers and source files share, such as signatures and lists that wrap.
 #pragma once
 
 #include "lowering/cpp_unit.hpp"
@@ -9,22 +9,22 @@
 
 namespace janus::emit {
 
-/// Lines joined, each ended.
+/// Joins the lines, with a line end after each.
 std::string lines_text(std::vector<std::string> const& lines);
 
-/// "open a, b, c close", broken into lines where it is too long for `indent`.
+/// Returns "open a, b, c close", broken into lines if it is too long at column `indent`.
 std::string list_text(std::string_view open, std::vector<std::string> const& items,
                       std::string_view close, std::size_t indent);
 
-/// "void Counter::on_get(janus::Reply<std::int64_t> reply)" with `end` behind it.
+/// Returns a signature like "void Counter::on_get(janus::Reply<int> reply)", followed by `end`.
 std::string signature_text(lowering::cpp::Function const& function, bool definition,
                            std::string_view end, std::size_t indent);
 
-/// "type name = value;" of a member or variable.
+/// Returns "type name = value;" for a member or a variable.
 std::string member_text(std::string const& type, std::string const& name,
                         lowering::cpp::Expr const* initial, std::size_t indent);
 
-/// `head` value `tail`, broken into lines where it is too long for `indent`.
+/// Returns `head`, the value and `tail`, broken into lines if too long at column `indent`.
 std::string wrapped_text(std::string_view head, lowering::cpp::Expr const& value,
                          std::string_view tail, std::size_t indent);
 

@@ -1,4 +1,5 @@
-//! The last phase: one module of the C++ model as text, a header and a source. Pure; any thread.
+//! The last phase, which prints the C++ model of one module as a header and a source file. The
+//! functions of this folder have no side effects, and may be called from any thread.
 #pragma once
 
 #include "emit/source_text.hpp"
@@ -14,10 +15,11 @@ namespace janus::emit {
 struct UnitText {
     std::string header;
     std::string source;
-    std::string tables; // a second source, if they stand apart and there are any
+    std::string tables; // a second source file, if there are tables and `Tables::apart` is given
 };
 
-/// `version`: of the tool, for the first line of both.
+/// Prints the unit. `version` is the version of janusc, which appears in the first line of each
+/// file.
 UnitText emit(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
               LineNames const& lines, std::string_view version, Tables tables = Tables::in_source);
 

@@ -19,7 +19,7 @@ constexpr int prefix_level = 14;
 constexpr int conditional_level = 2;
 constexpr int assignment_level = 1;
 
-/// One or two characters as a number, which compares more quickly than text.
+/// Packs one or two characters into a number, which compares faster than a string.
 constexpr int operator_key(std::string_view text)
 {
     int const first = text.empty() ? 0 : text[0];
@@ -108,7 +108,7 @@ bool begins_with_lambda(Expr const& expression)
             begins_with_lambda(expression.parts[0]));
 }
 
-/// The elements between a bracket that stands there already and `close`.
+/// Adds the elements from index `from` on, and then `close`. The caller adds the opening bracket.
 void add_list(Layout& layout, std::vector<Expr> const& elements, std::size_t from,
               std::string_view close)
 {
@@ -144,7 +144,7 @@ void add_construct(Layout& layout, Expr const& expression)
     layout.close();
 }
 
-/// a && b && c: one group, so that all of it breaks or none.
+/// Adds a chain like `a && b && c` to one group, so that it breaks at every operator or at none.
 void add_chain(Layout& layout, Expr const& expression, int level)
 {
     Expr const& left = expression.parts[0];
@@ -190,7 +190,7 @@ void add_conditional(Layout& layout, Expr const& expression)
     layout.close();
 }
 
-/// Up to the brace, with line ends between the parameters if there are any.
+/// Adds the lambda up to its opening brace. Only a lambda with parameters can break into lines.
 void add_head(Layout& layout, Lambda const& lambda)
 {
     bool const breaks = !lambda.parameters.empty();

@@ -1,5 +1,5 @@
-//! C++ expressions as text: parentheses where precedence asks for them, lines broken at 100
-//! columns. Pure functions; any thread.
+//! Prints C++ expressions, with parentheses where precedence needs them and lines of at most 100
+//! columns.
 #pragma once
 
 #include "emit/layout.hpp"
@@ -10,11 +10,11 @@
 namespace janus::emit {
 
 void add_expression(Layout& layout, lowering::cpp::Expr const& expression);
-/// On one line, whatever its length.
+/// Returns the expression on one line, whatever its length.
 std::string expression_text(lowering::cpp::Expr const& expression);
 
 std::string parameter_text(lowering::cpp::Parameter const& parameter);
-/// `may_be_unused`: a parameter that is unused says so, which only a definition needs.
+/// With `may_be_unused`, an unused parameter gets `[[maybe_unused]]`, which only definitions need.
 void add_parameter(Layout& layout, lowering::cpp::Parameter const& parameter, bool may_be_unused);
 
 } // namespace janus::emit

@@ -20,7 +20,7 @@ namespace cpp = lowering::cpp;
 
 namespace {
 
-/// `content` inside the module's namespace; nothing if there is none.
+/// Wraps `content` in the namespace. Returns an empty string if there is no content.
 std::string in_namespace(std::string const& name_space, std::string const& content)
 {
     if (content.empty())

@@ -1,5 +1,5 @@
-//! The header of a module: types, prototypes, classes, and bodies of templates. Its text depends on
-//! the interface alone. Pure.
+//! Prints the header of a module: its types, prototypes, classes and the bodies of templates. The
+//! text does not depend on other bodies, so editing those recompiles no other module.
 #pragma once
 
 #include "emit/writer.hpp"
@@ -14,7 +14,7 @@ namespace janus::emit {
 
 struct HeaderText {
     std::string text;
-    std::vector<MarkedLine> lines; // where the bodies in it come from
+    std::vector<MarkedLine> lines; // the source lines of the template bodies
 };
 
 HeaderText header_text(lowering::cpp::Unit const& unit, source::SourceSet const& sources,

@@ -1,4 +1,4 @@
-//! The text of a specialisation of `janus::Impl`. Pure; any thread.
+//! Prints a specialisation of `janus::Impl`.
 #pragma once
 
 #include "lowering/cpp_unit.hpp"

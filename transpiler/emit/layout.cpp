@@ -60,7 +60,7 @@ private:
         int depth;
         bool broken;
         bool fill;
-        std::size_t rest; // columns behind the part, up to where the line may end
+        std::size_t rest; // the columns after the part, up to the next possible break
     };
 
     [[nodiscard]] std::size_t column() const { return indent_ + lines_.columns(); }
@@ -72,12 +72,12 @@ private:
         lines_.add(std::string_view(layout_.text_).substr(begin, end - begin));
     }
 
-    /// Columns from the end of an item up to the first place where the line may end.
+    /// Returns the number of columns from the end of an item to the next possible break.
     [[nodiscard]] std::size_t columns_after(std::size_t at, Part const& part,
                                             Mode const& mode) const
     {
         std::size_t const from = layout_.items_[at].end;
-        std::size_t inside = 0; // in a group up to this item
+        std::size_t inside = 0; // items before this index are inside a nested group
         for (std::size_t i = layout_.items_[at].next; i < part.last; ++i) {
             Item const& item = layout_.items_[i];
             if (item.kind == Kind::group)

@@ -1,8 +1,7 @@
-//! Pretty printing by groups: a Layout is text with places where a line may break. A group is
-//! printed on one line if it fits; otherwise all its own breaks become line ends, indented by four.
-//! A group that holds forced line ends (the body of a lambda) fits if its first line does. What
-//! stands on one line is kept as one text, so that the usual layout, which fits, is copied at once.
-//! Used by one thread.
+//! A pretty printer that works by groups. A `Layout` is text with positions where a line may break.
+//! A group is printed on one line if it fits; otherwise, all its own breaks become line ends,
+//! indented by four. A group with forced line ends (the body of a lambda) fits if its first line
+//! does. The text is stored in one string, so that the common case of a single line is one copy.
 #pragma once
 
 #include "source/span.hpp"
@@ -15,7 +14,7 @@
 
 namespace janus::emit {
 
-/// Lines that are printed into one text, without line ends.
+/// A sequence of output lines, stored in one string without line ends.
 class Lines {
 public:
     void begin(std::size_t spaces)
@@ -24,25 +23,25 @@ public:
         text_.append(spaces, ' ');
     }
     void add(std::string_view text) { text_ += text; }
-    /// The statement the user wrote that the lines begun from now on come from.
+    /// Sets the Janus statement from which all following lines are generated.
     void set_place(source::Span statement) { place_ = statement; }
     [[nodiscard]] source::Span place() const { return place_; }
-    /// The same for one line.
+    /// Sets the Janus statement from which one line is generated.
     void set_origin(std::size_t line, source::Span span) { lines_[line].origin = span; }
-    /// A comment at the end of the line, which outlives this.
+    /// Sets the comment at the end of the line. `text` must outlive this object.
     void set_trailing(std::size_t line, std::string_view text) { lines_[line].trailing = text; }
 
     [[nodiscard]] std::size_t count() const { return lines_.size(); }
-    /// Of the line that was begun last.
+    /// Returns the length of the last line.
     [[nodiscard]] std::size_t columns() const { return text_.size() - lines_.back().begin; }
     [[nodiscard]] source::Span origin(std::size_t line) const { return lines_[line].origin; }
-    /// The line without its comment.
+    /// Returns the line without its comment.
     [[nodiscard]] std::string_view text(std::size_t line) const;
-    /// How long the line is, with its comment.
+    /// Returns the length of the line, including its comment.
     [[nodiscard]] std::size_t size(std::size_t line) const;
     /// Appends the line, with its comment.
     void copy(std::size_t line, std::string& to) const;
-    /// Nothing can stand behind it then.
+    /// Returns whether the line ends in a comment, so that no code can follow on it.
     [[nodiscard]] bool has_comment(std::size_t line) const
     {
         return !lines_[line].trailing.empty();
@@ -63,25 +62,27 @@ private:
 class Layout {
 public:
     void text(std::string_view text) { text_ += text; }
-    /// Nothing or a space, where a line may end.
+    /// Adds a position where the line may break. If it does not break, `otherwise` is printed.
     void soft_break(std::string_view otherwise);
-    /// `indent` is relative to the statement; `origin` is what the user wrote on the next line.
+    /// Ends the line. `indent` is relative to the statement, and `origin` is the Janus statement
+    /// from which the next line is generated.
     void forced_break(int indent, source::Span origin = {});
     void open_group() { open(false); }
-    /// Its first break is taken if it does not fit, each other one if what follows would not.
+    /// Opens a group that fills its lines. If the group does not fit, its first break is taken, and
+    /// each further break only if the next piece would not fit.
     void open_fill() { open(true); }
     void close();
     void clear();
 
-    /// All of it on one line, whatever its length.
+    /// Returns the whole text on one line, whatever its length.
     [[nodiscard]] std::string flat() const;
 
-    /// The lines are moved to the right by `spaces`, and later by `indent` more columns.
+    /// Appends the lines, indented by `spaces`. The caller later indents them by `indent` more.
     void print(Lines& lines, std::size_t spaces, std::size_t indent) const;
-    /// The lines, each ended.
+    /// Returns the lines, with a line end after each.
     [[nodiscard]] std::string lines(std::size_t indent) const;
 
-    std::size_t column = 4; // of its statement, for the bodies of lambdas
+    std::size_t column = 4; // the column of the statement, for indenting the bodies of lambdas
 
 private:
     friend class LayoutPrinter;
@@ -89,16 +90,16 @@ private:
     enum class Kind : std::uint8_t { soft_break, forced_break, group };
     static constexpr std::size_t never = SIZE_MAX;
 
-    /// Everything but plain text. Text lies between the ends of one item and the begin of the next.
+    /// A break or a group. Plain text has no item, and is whatever lies between the items.
     struct Item {
         Kind kind = Kind::group;
-        bool fill = false;              // group: its breaks are taken one by one, as needed
-        int indent = 0;                 // forced_break
-        source::Span origin = {};       // the same
-        std::size_t begin = 0;          // in the text
-        std::size_t end = 0;            // soft_break: behind what stands there otherwise
-        std::size_t next = 0;           // the item behind it and all that is in it
-        std::size_t first_line = never; // group: where its first forced break is
+        bool fill = false;        // for a group: its breaks are taken only as needed
+        int indent = 0;           // for a forced break
+        source::Span origin = {}; // for a forced break
+        std::size_t begin = 0;    // the offset in `text_`
+        std::size_t end = 0;      // the offset after the group, or after a soft break's text
+        std::size_t next = 0;     // the index of the first item after this one and its contents
+        std::size_t first_line = never; // for a group: the offset of its first forced break
     };
 
     void open(bool fill);

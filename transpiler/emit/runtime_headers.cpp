@@ -8,7 +8,8 @@
 namespace janus::emit {
 namespace {
 
-/// Names below `janus::`, each between blanks; `*` stands for any end.
+/// A header and the names in `janus::` that it declares. Each name has a space on both sides, and a
+/// trailing `*` matches any suffix.
 struct Header {
     std::string_view path;
     std::string_view names;
@@ -76,7 +77,7 @@ bool has(Header const& header, std::string_view name)
     return false;
 }
 
-/// What stands behind each `janus::`.
+/// Returns the identifier after each `janus::`.
 std::set<std::string_view> names_in(std::string_view text)
 {
     constexpr std::string_view scope = "janus::";

@@ -1,5 +1,5 @@
-//! Which headers of the library a generated text needs beside <janus/core.hpp>, by the names that
-//! it mentions. Pure.
+//! Finds the library headers that generated code needs in addition to <janus/core.hpp>, from the
+//! names that the code mentions.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace janus::emit {
 
-/// `#include` lines for what `text` uses, without those that `included` has already.
+/// Returns the `#include` lines that `text` needs, except those that `included` already has.
 std::string runtime_includes(std::string_view text, std::string_view included = {});
 
 } // namespace janus::emit

@@ -41,7 +41,7 @@ void define(Writer& writer, cpp::Supervisor const& supervisor)
         define(writer, function);
 }
 
-/// The entries of the program's list of tests.
+/// Returns the code that registers the module's tests.
 std::string tests_text(cpp::Unit const& unit, std::string const& source_name)
 {
     std::string tests;
@@ -54,7 +54,7 @@ std::string tests_text(cpp::Unit const& unit, std::string const& source_name)
                                    {"tests", tests}});
 }
 
-/// The functions of C++ that keep the program from being simulated.
+/// Returns the code that registers the C++ functions which the simulator cannot run.
 std::string not_simulable_text(cpp::Unit const& unit)
 {
     std::string functions;
@@ -64,7 +64,7 @@ std::string not_simulable_text(cpp::Unit const& unit)
                   {{"namespace", unit.name_space}, {"functions", functions}});
 }
 
-/// The variables of the file, of which each node has its own.
+/// Returns the code that registers the module's variables, of which each node has its own copy.
 std::string module_variables_text(cpp::Unit const& unit)
 {
     std::string variables;
@@ -76,7 +76,7 @@ std::string module_variables_text(cpp::Unit const& unit)
                                       {{"namespace", unit.name_space}, {"variables", variables}});
 }
 
-/// How the messages declared here travel to other nodes, and how its grains are made and stored.
+/// Returns the tables with which the runtime serialises messages, and creates and stores grains.
 std::string tables_text(cpp::Unit const& unit)
 {
     std::string text;
@@ -204,7 +204,7 @@ std::string source_text(cpp::Unit const& unit, source::SourceSet const& sources,
     std::string const own_tables = tables == Tables::in_source ? tables_text(unit) : "";
     std::string text =
         source_text_with("", unit, sources, lines, header.lines, version, own_tables);
-    // `#line` counts the lines above, so what is missing there cannot be put in afterwards.
+    // Inserting the includes would shift the `#line` directives, so the file is printed again.
     std::string const includes = runtime_includes(text, header.text);
     return includes.empty() ? text
                             : source_text_with(includes, unit, sources, lines, header.lines,

@@ -1,4 +1,4 @@
-//! The source file of a module: all bodies, in the order of the Janus file. Pure.
+//! Prints the source file of a module, with all bodies in the order of the Janus file.
 #pragma once
 
 #include "emit/header_text.hpp"
@@ -11,19 +11,20 @@
 
 namespace janus::emit {
 
-/// The bodies of an actor; those of a generic one stand in the header.
+/// Writes the member functions of an actor. For a generic actor, `writer` is that of the header.
 void define_actor(Writer& writer, lowering::cpp::Actor const& actor);
-/// The generic functions of an actor that is none itself; for the header.
+/// Writes the generic functions of a non-generic actor, which belong in the header.
 void define_templates(Writer& writer, lowering::cpp::Actor const& actor);
 
-/// What the runtime is told of a module's messages and grains. It takes long to compile and depends
-/// on no body, so `janusc run` has it in a source of its own, which an edit seldom changes.
+/// Says where the tables go that describe a module's messages and grains to the runtime. They are
+/// slow to compile and depend on no body, so `janusc run` keeps them in a separate source file,
+/// which edits seldom change.
 enum class Tables { in_source, apart };
 
 std::string source_text(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
                         LineNames const& lines, HeaderText const& header, std::string_view version,
                         Tables tables);
-/// Empty if the module has no tables.
+/// Returns the separate source file for the tables, or an empty string if the module has none.
 std::string tables_source_text(lowering::cpp::Unit const& unit, HeaderText const& header,
                                std::string_view version);
 

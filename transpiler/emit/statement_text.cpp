@@ -20,7 +20,7 @@ public:
     {
         for (std::string const& comment : statement.comments)
             comment_line(comment);
-        // Code without a place of its own comes from the statement before it.
+        // A statement without a source position belongs to the statement before it.
         if (!statement.span.empty())
             lines_.set_place(statement.span);
         source::Span const place = lines_.place();
@@ -50,14 +50,14 @@ private:
 
     template <class... Parts> void add_texts(Parts const&... parts) { (layout_.text(parts), ...); }
 
-    /// The lines of the layout, which is empty again then.
+    /// Prints the layout and clears it.
     void print_layout()
     {
         layout_.print(lines_, spaces(), indent_);
         layout_.clear();
     }
 
-    /// value tail, behind the head that is in the layout; broken into lines where it is too long.
+    /// Adds `value` and `tail` to the text that is already in the layout, and prints the layout.
     void wrapped(Expr const& value, std::string_view tail)
     {
         add_expression(layout_, value);
@@ -88,7 +88,7 @@ private:
         mark_ = &mark_value_;
     }
 
-    /// The head is in the layout.
+    /// Completes the head of a compound statement, which the layout begins, and prints its body.
     void block_with_head(Expr const& value, std::string_view tail,
                          std::vector<Stmt> const& statements)
     {
@@ -244,7 +244,7 @@ private:
     }
 
     Lines& lines_;
-    Layout layout_; // of the line that is being made
+    Layout layout_; // the line that is being built
     std::size_t indent_;
     std::size_t depth_ = 0;
     std::size_t mark_value_ = 0;

@@ -1,4 +1,4 @@
-//! C++ statements as lines. Pure; any thread.
+//! Prints C++ statements as lines.
 #pragma once
 
 #include "emit/layout.hpp"
@@ -15,9 +15,9 @@ namespace janus::emit {
 void add_statements(std::vector<lowering::cpp::Stmt> const& statements, std::size_t indent,
                     Lines& lines);
 
-/// A body inside an expression: a lambda's.
+/// Returns the lines of a lambda's body.
 Lines body_lines(std::vector<lowering::cpp::Stmt> const& statements, std::size_t indent = 8);
-/// The same as text; each line is ended.
+/// Returns the statements as text, with a line end after each line.
 std::string body_text(std::vector<lowering::cpp::Stmt> const& statements);
 
 } // namespace janus::emit

@@ -61,7 +61,7 @@ private:
         for (;;) {
             std::size_t const end = text.find('\n');
             std::string_view const line = text.substr(0, end);
-            // Preprocessor lines stay at the margin, empty lines stay empty.
+            // Empty lines get no indentation.
             if (!line.empty())
                 result_.append(indentation).append(line);
             result_ += '\n';

@@ -1,7 +1,7 @@
-//! Fills the holes of a template. `${name}` inserts a value; alone on its line it inserts every
-//! line of the value at that indentation, and the line vanishes if the value is empty; `$$` is a
-//! dollar. An unknown, missing or unused field is a bug in janusc and throws std::logic_error.
-//! Pure.
+//! Fills in the placeholders of a template. `${name}` inserts a value. Alone on its line, it
+//! inserts every line of the value at that indentation, and the line vanishes if the value is
+//! empty. `$$` is a dollar sign. An unknown, missing or unused field is a bug in janusc and throws
+//! `std::logic_error`.
 #pragma once
 
 #include <string>
@@ -15,7 +15,7 @@ using Fields = std::vector<std::pair<std::string_view, std::string>>;
 
 std::string render_text(std::string_view text, Fields const& fields);
 
-/// An embedded template by its file name, such as "actor.hpp.in".
+/// Renders the embedded template with this file name, such as "class.hpp.in".
 std::string render(std::string_view name, Fields const& fields);
 
 } // namespace janus::emit

@@ -15,7 +15,7 @@ std::string arguments_text(cpp::Function const& method, std::string first)
     return first;
 }
 
-/// `signature` followed by one statement.
+/// Returns a function whose body returns `statement`.
 std::string function_text(std::string signature, std::string const& indent,
                           std::string const& statement)
 {

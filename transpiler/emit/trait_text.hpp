@@ -1,5 +1,5 @@
-//! The C++ text of traits: the class behind `&dyn Trait`, and the template that makes an object of
-//! it from any type with the trait's functions. Pure functions.
+//! Prints traits: the class behind `&dyn Trait`, and the template `Of` that implements this class
+//! for any type with the trait's methods.
 #pragma once
 
 #include "lowering/cpp_unit.hpp"
@@ -8,9 +8,9 @@
 
 namespace janus::emit {
 
-/// The class, and its methods as functions of the object.
+/// Returns the abstract class, with a static function for each method.
 std::string trait_text(lowering::cpp::DataType const& trait);
-/// Stands after the functions of the module, which it calls.
+/// Returns the template `Of`, which must follow the declarations of the functions that it calls.
 std::string trait_object_text(lowering::cpp::DataType const& trait);
 
 } // namespace janus::emit

@@ -22,7 +22,7 @@ std::string fields_text(std::vector<cpp::Field> const& fields)
     return text;
 }
 
-/// Functions that make the defaults of fields.
+/// Declares the functions that compute the defaults of fields.
 std::string default_functions_text(std::vector<cpp::Field> const& fields)
 {
     std::string text;
@@ -46,7 +46,7 @@ std::string equality_text(std::string const& name, bool comparable)
     return "friend bool operator==(" + name + " const&, " + name + " const&) = default;";
 }
 
-/// A parameter must not hide a field.
+/// Returns `name` with enough underscores that a parameter of that name hides no field.
 std::string name_unused_by_fields(std::string name, std::vector<cpp::Field> const& fields)
 {
     while (std::any_of(fields.begin(), fields.end(),
@@ -55,7 +55,7 @@ std::string name_unused_by_fields(std::string name, std::vector<cpp::Field> cons
     return name;
 }
 
-/// A template is looked at where it is used, not here.
+/// Returns `==` as a template, which C++ checks only where it is used and all types are complete.
 std::string late_equality_text(std::string const& name, std::vector<cpp::Field> const& fields)
 {
     std::string const left = name_unused_by_fields("left", fields);
@@ -110,7 +110,8 @@ std::vector<std::string> case_names(cpp::DataType const& type)
     return names;
 }
 
-/// No fact outside of a template can be about one of its cases, so that says it itself.
+/// Returns the member that names the reply field of a case of a generic message, because
+/// `janus::reply_field` cannot be specialised for a class nested in a template.
 std::string reply_member(cpp::DataType const& type, cpp::Case const& one)
 {
     if (type.template_head.empty() || one.reply_field.empty())
@@ -118,8 +119,8 @@ std::string reply_member(cpp::DataType const& type, cpp::Case const& one)
     return "static constexpr auto reply_pointer = &" + one.name + "::" + one.reply_field + ";\n";
 }
 
-/// A variant begins with its first case. It cannot see the defaults of that one's fields, as the
-/// class around both is not complete yet.
+/// Returns the declarator of the variant. If the first case has field defaults, the variant needs
+/// an explicit initialiser, because it cannot see them while the enclosing class is incomplete.
 std::string first_case_text(cpp::DataType const& type)
 {
     bool const begins_with_defaults =
@@ -170,7 +171,7 @@ std::string quoted_name(std::string const& name)
     return "\"" + name + "\"";
 }
 
-/// The stored names of the cases, if some are not stored under their own.
+/// Returns the list of stored case names, or an empty string if each case uses its own name.
 std::string stored_cases(cpp::DataType const& type)
 {
     std::vector<std::string> items;
@@ -186,7 +187,7 @@ std::string stored_cases(cpp::DataType const& type)
                      items, "};", 4);
 }
 
-/// A template has no source of its own to define it in.
+/// Declares `wire`. A generic message also defines it here, because it has no source file.
 std::string wire_fact(cpp::DataType const& type)
 {
     if (type.template_head.empty())
@@ -195,7 +196,7 @@ std::string wire_fact(cpp::DataType const& type)
            type.template_arguments + ">();\n";
 }
 
-/// The fields that JSON may leave out.
+/// Lists the fields that JSON may leave out.
 std::string defaults_fact(cpp::DataType const& type)
 {
     std::vector<std::string> names;
@@ -212,7 +213,7 @@ std::string defaults_fact(cpp::DataType const& type)
                : list_text("static constexpr std::string_view defaults[]{", names, "};", 4);
 }
 
-/// The fields and cases that have another name in JSON.
+/// Lists the fields and cases that have another name in JSON.
 std::string json_names_fact(cpp::DataType const& type)
 {
     std::vector<std::string> names;

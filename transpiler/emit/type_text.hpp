@@ -1,4 +1,4 @@
-//! Data types of a module as text: the declarations, and what the runtime is told about them. Pure.
+//! Prints the data types of a module, and the traits that describe them to the runtime.
 #pragma once
 
 #include "lowering/cpp_unit.hpp"
@@ -7,16 +7,16 @@
 
 namespace janus::emit {
 
-/// The declaration, inside the module's namespace.
+/// Returns the definition of the type, which belongs inside the module's namespace.
 std::string type_text(lowering::cpp::DataType const& type);
 
-/// `type_info` and `reply_field`, outside of it; empty if there is nothing to say.
+/// Returns `type_info` and `reply_field`, which belong outside of it, or an empty string.
 std::string type_facts_text(lowering::cpp::DataType const& type);
 
-/// What the source says of a message that can travel to other nodes; empty for other types.
+/// Returns the definition of a message's `wire` member, or an empty string for other types.
 std::string wire_text(lowering::cpp::DataType const& type);
 
-/// The body of `serialize`: one line for each stored field.
+/// Returns the body of `serialize`, with one line for each stored field.
 std::string stored_text(std::vector<lowering::cpp::Field> const& fields);
 
 } // namespace janus::emit

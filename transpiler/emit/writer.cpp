@@ -19,8 +19,8 @@ std::string directive_end(std::string_view path)
 
 enum class Part : std::uint8_t { work, end, none };
 
-/// Whether the line does something, or ends a block and with it the life of its variables. Labels,
-/// comments and opening braces only stand around that.
+/// Classifies a line as doing work, or as ending a block and the lifetime of its variables. Labels,
+/// comments and opening braces do neither.
 Part part_of(std::string_view line)
 {
     line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
@@ -95,7 +95,7 @@ void Writer::map_begin(source::Span written)
         map(sources_[written.file].position(written.begin).line);
 }
 
-// A header says only where a panic can be.
+// A header maps only the lines that can panic, and closing braces cannot.
 void Writer::map_end(source::Span written)
 {
     if (!written.empty() && !header_)
@@ -105,7 +105,8 @@ void Writer::map_end(source::Span written)
 void Writer::function(std::string const& head, std::vector<lowering::cpp::Stmt> const& statements,
                       source::Span written)
 {
-    // Coverage counts at the head, debuggers stop at the brace: both are the line of the head.
+    // Coverage tools count at the head and debuggers stop at the brace, so both map to the first
+    // line.
     for (std::string const& part : {head, std::string("{\n")}) {
         if (!header_)
             map_begin(written);

@@ -1,6 +1,6 @@
-//! A generated file while it is written: counts lines, so that `#line` can point back into it.
-//! Statements of the user are mapped to their `.jan` lines; a directive is written only where the
-//! line the compiler would assume is not the right one. Used by one thread.
+//! Writes a generated file and counts its lines, so that `#line` can point back into it. The user's
+//! statements are mapped to their `.jan` lines. A directive is written only where the compiler
+//! would otherwise assume a wrong line. Used by one thread.
 #pragma once
 
 #include "emit/statement_text.hpp"
@@ -14,16 +14,17 @@
 
 namespace janus::emit {
 
-/// How `#line` spells the two files.
+/// The file names to use in `#line` directives.
 struct LineNames {
     bool enabled = true;
     std::string source;    // "/home/ann/chat/room.jan"
     std::string generated; // "out/chat/room.jan.cpp"
-    bool header = false;   // which has no `#line`: its lines are noted, see `MarkedLine`
+    bool header = false;   // record a `MarkedLine` instead of writing `#line`
 };
 
-/// From this line of a header on, the code comes from that line of the source on; 0: from none. A
-/// header has no `#line`, so that a comment edited in the source compiles nobody else anew.
+/// Says that the code from line `header` on is generated from line `source` of the Janus file, or
+/// from no line if that is 0. A header has no `#line` directives, so that an edit which only moves
+/// lines recompiles no other module.
 struct MarkedLine {
     std::uint32_t header;
     std::uint32_t source;
@@ -33,23 +34,24 @@ class Writer {
 public:
     Writer(source::SourceSet const& sources, LineNames const& names);
 
-    /// Text of one or more lines, as it is.
+    /// Appends one or more lines unchanged.
     void text(std::string_view lines);
     void blank() { text("\n"); }
-    /// A function with its braces; the lines that follow are the generated file's again. `written`
-    /// is what the user wrote: coverage and debuggers look for the function where its head begins.
+    /// Appends a function, and then maps the following lines to the generated file again. `written`
+    /// is the function in the Janus file, at whose first line coverage tools and debuggers look for
+    /// it.
     void function(std::string const& head, std::vector<lowering::cpp::Stmt> const& statements,
                   source::Span written);
 
     [[nodiscard]] bool is_empty() const { return text_.empty(); }
     std::string take() { return std::move(text_); }
-    /// Of a header; its lines are counted from the first of the text.
+    /// Returns the marks of a header. Line 1 is the first line of this writer's text.
     std::vector<MarkedLine> take_marked() { return std::move(marked_); }
 
 private:
-    /// Takes note of the line ends in the text from here on.
+    /// Counts the line ends in `text_` from offset `begin` on.
     void count_lines(std::size_t begin);
-    /// The statements between the braces, indented once.
+    /// Appends the statements between the braces, indented once.
     void body(std::vector<lowering::cpp::Stmt> const& statements);
     void map_begin(source::Span written);
     void map_end(source::Span written);
@@ -61,12 +63,12 @@ private:
     source::SourceSet const& sources_;
     bool enabled_;
     bool header_;
-    std::string source_end_; // of a directive: the file in quotes and the line end
+    std::string source_end_; // the end of a directive: the quoted file name and a line end
     std::string generated_end_;
     std::string text_;
     std::vector<MarkedLine> marked_;
-    std::uint32_t line_ = 1;   // of the generated file, where the next text goes
-    std::uint32_t mapped_ = 0; // the .jan line the next line counts as; 0: not mapped
+    std::uint32_t line_ = 1;   // the current line of the generated file
+    std::uint32_t mapped_ = 0; // the .jan line to which the next line is mapped, or 0
 };
 
 } // namespace janus::emit

@@ -1,6 +1,6 @@
-//! C++ expressions as lowering builds them and emit prints them: small trees whose leaves are names
-//! and literals. A value type without invariants; the builders below are the way to make one.
-//! No function here fails, and all may be called from any thread.
+//! The model of C++ expressions that lowering builds and emit prints. An expression is a small tree
+//! whose leaves are names and literals. Create expressions with the functions below, which never
+//! fail and may be called from any thread.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@ enum class ExprKind : std::uint8_t {
     lambda,
 };
 
-/// How a literal leaf may be read: a plain one takes its type from where it stands.
+/// Marks the literals that take their C++ type from the context in which they appear.
 enum class Literal : std::uint8_t { none, text, number };
 
 struct Expr {
@@ -45,7 +45,7 @@ inline Expr literal(std::string text, Literal literal)
 {
     return Expr{ExprKind::name, std::move(text), {}, nullptr, literal};
 }
-/// Moved in one by one: a list in braces would copy the trees.
+/// Moves the parts in one by one, because an initialiser list would copy the trees.
 template <class... Parts> Expr with_parts(ExprKind kind, std::string text, Parts... parts)
 {
     Expr made{kind, std::move(text), {}, nullptr, Literal::none};
@@ -112,7 +112,7 @@ inline Expr move(Expr value)
 {
     return with_parts(ExprKind::call, {}, name("std::move"), std::move(value));
 }
-/// `!a`, with double negations and comparisons kept simple.
+/// Returns `!value`, and removes a double negation.
 inline Expr negate(Expr value)
 {
     if (value.kind == ExprKind::prefix && value.text == "!")

@@ -1,5 +1,5 @@
-//! C++ statements as lowering builds them and emit prints them. One plain struct with a kind; which
-//! parts a kind uses stands beside it. A value type; any thread may use it.
+//! The model of C++ statements that lowering builds and emit prints. All statements share one
+//! struct, and `StmtKind` shows which members each kind uses. These are plain values.
 #pragma once
 
 #include "lowering/cpp_expression.hpp"
@@ -28,12 +28,12 @@ enum class StmtKind : std::uint8_t {
     continue_,
     goto_,   // goto name;
     label,   // name:;
-    try_,    // try body; `handlers` in otherwise
-    comment, // only its comments
+    try_,    // try { body } catch (...) { otherwise }
+    comment, // prints only its comments
 };
 
 struct Stmt;
-/// `case a: case b: body`; no labels: default.
+/// Represents `case a: case b: body`, or `default: body` if there are no labels.
 struct SwitchCase {
     std::vector<std::string> labels;
     std::vector<Stmt> body;
@@ -42,16 +42,16 @@ struct SwitchCase {
 
 struct Stmt {
     StmtKind kind = StmtKind::expression;
-    source::Span span;                 // of the Janus statement; empty: written by the compiler
+    source::Span span;                 // of the Janus statement; empty for generated code
     std::vector<std::string> comments; // lines above, with their `//`
     std::string trailing;              // a comment after it on its line
     std::string type;
     std::string name;
-    std::string_view keyword; // a literal
+    std::string_view keyword; // refers to a string literal
     Expr value;
     bool has_value = false;
     bool braced = false;
-    bool unrolled = false; // a loop
+    bool unrolled = false; // the loop is preceded by JANUS_UNROLLED
     std::vector<Stmt> first;
     std::vector<Expr> step;
     std::vector<Stmt> body;
@@ -81,7 +81,7 @@ inline Stmt declare(std::string type, std::string name, Expr value)
     made.has_value = true;
     return made;
 }
-/// `type name{};`: the zero value.
+/// Returns `type name{};`, which declares a variable with the zero value.
 inline Stmt declare(std::string type, std::string name)
 {
     Stmt made = statement(StmtKind::declare);
@@ -136,7 +136,7 @@ struct Parameter {
 struct Lambda {
     std::vector<std::string> captures;
     std::vector<Parameter> parameters;
-    std::string result; // empty: left to the compiler
+    std::string result; // empty if C++ deduces it
     bool mutable_ = false;
     std::vector<Stmt> body;
 };

@@ -1,5 +1,5 @@
-//! One module as C++: what its header declares and its source defines, in the order they are
-//! printed. Lowering fills it, emit prints it and decides nothing. Plain values; any thread.
+//! The model of one module in C++: the declarations of its header and the definitions of its source
+//! file, in output order. Lowering fills it in and emit only prints it. These are plain values.
 #pragma once
 
 #include "lowering/cpp_statement.hpp"
@@ -21,40 +21,40 @@ struct Field {
     std::optional<Expr> initial;
     bool stored = true;                // part of `serialize`
     std::string stored_as = {};        // another name in the stored form, or "#7"
-    bool session = false;              // kept in memory while its grain sleeps
-    std::string default_function = {}; // a static function of the type, which `initial` calls
-    bool local = false;                // a function: part of the value, but without a stored form
-    bool has_default = false;          // that the program wrote
-    std::string json_name = {};        // empty: as in Janus
+    bool session = false;              // stays in memory while its grain is inactive
+    std::string default_function = {}; // the static function that `initial` calls
+    bool local = false;                // holds a function, which cannot be stored
+    bool has_default = false;          // the program gives the field a default
+    std::string json_name = {};        // empty if it equals the Janus name
 };
 
 struct Function {
     Lines doc;                 // above the declaration
     Lines comments;            // above the definition
-    std::string class_head;    // of the class around it, if that is a template
+    std::string class_head;    // the template head of the enclosing class, if any
     std::string template_head; // "template <class T>", may be empty
-    std::string owner;         // class whose member it is
+    std::string owner;         // the class of which the function is a member
     std::string result;
     std::string name;
     std::vector<Parameter> parameters;
     std::string suffix; // " const", " const override"
     bool is_static = false;
-    bool in_header = false; // body in the header: templates
+    bool in_header = false; // the body goes into the header, as for templates
     bool declared = true;   // has a declaration before its definition
     std::vector<Stmt> body;
-    std::uint32_t place = 0; // in the Janus file, for the order of definitions
-    source::Span written;    // from its head to its `end`; empty: written by the compiler
+    std::uint32_t place = 0; // the offset in the Janus file, which orders the definitions
+    source::Span written;    // from the head to `end`; empty for a generated function
 };
 
 struct Case {
     Lines doc;
     std::string name;
     std::string stored_name;
-    std::string stored_as; // as of a Field
-    std::string json_name; // empty: as in Janus
+    std::string stored_as; // see `Field::stored_as`
+    std::string json_name; // empty if it equals the Janus name
     std::vector<Field> fields;
-    std::string reply_field; // empty: none
-    std::string number;      // enums: the value
+    std::string reply_field; // empty if the case has no reply
+    std::string number;      // the value of an enum case
 };
 
 enum class DataKind : std::uint8_t { structure, sum, enumeration, unique, forward, trait };
@@ -62,7 +62,7 @@ enum class DataKind : std::uint8_t { structure, sum, enumeration, unique, forwar
 struct DataType {
     DataKind kind{};
     std::string name;
-    std::string name_space; // the unit's own, or that of a sibling whose types stand here too
+    std::string name_space; // the unit's own, or that of a sibling module that shares the header
     std::string janus_name;
     std::string stored_name; // "chat.Message"
     std::string qualified;   // "chat::Message"
@@ -72,13 +72,13 @@ struct DataType {
 
     std::vector<Field> fields;
     std::vector<Case> cases;
-    std::vector<Function> methods; // static ones; traits: the virtual ones
-    Lines method_impls;            // traits: for each method, the `janus::Impl` that has it
-    std::string held;              // traits: what their `Of` calls the type of the object
+    std::vector<Function> methods; // static functions, or the virtual functions of a trait
+    Lines method_impls;            // for each method of a trait, the `janus::Impl` that provides it
+    std::string held;              // the name of the type parameter of a trait's `Of`
     bool error = false;
     bool message = false;
     bool flags = false;
-    bool foreign = false;             // C++ declares it; only what the runtime must know is said
+    bool foreign = false;             // declared in C++, so only its `type_info` is generated
     bool has_custom_equality = false; // with `janus_equal`
     bool defers_equality = false;     // its fields can only be compared once all types are known
 };
@@ -111,18 +111,18 @@ struct Actor {
     Lines comments;
     std::string section;        // "actor Counter"
     std::string message;        // type of a message
-    std::string traits_message; // the same, as seen outside of the namespace
+    std::string traits_message; // `message` as spelled outside of the namespace
     std::vector<Parameter> parameters;
     std::vector<Field> constants; // the constructor's parameters as members
     std::vector<Field> state;
     std::vector<Function> hooks;     // public
     std::vector<Function> functions; // private, in order of definition; `handle` comes first
-    std::vector<Stmt> loop;          // body of `run`
-    std::string inbox;               // what `run` calls its parameter
+    std::vector<Stmt> loop;          // the body of the loop in `run`
+    std::string inbox;               // the name of the parameter of `run`
     bool grain = false;
     bool durable = false;
-    bool has_transient = false; // grains: a field is not stored
-    std::string key;            // grains: std::tuple<…>
+    bool has_transient = false; // the grain has a field that is not stored
+    std::string key;            // the types of a grain's key, separated by commas
     std::vector<std::string> capabilities;
     std::vector<std::string> mailbox; // options that are not the default: ".capacity = 100"
     std::string reductions;
@@ -131,9 +131,9 @@ struct Actor {
     std::vector<std::string> reentrant; // messages: "PeerMsg.Get"
     std::string idle_timeout_ms;
     std::string revision;
-    std::string persist; // empty: after every turn
+    std::string persist; // empty for the default, which persists after every turn
     std::string persist_interval_ms;
-    bool refuses_unknown = false; // stored fields that this program does not know
+    bool refuses_unknown = false; // stored state with unknown fields is rejected
     std::string schema;           // JSON; empty unless it is a grain that stores something
     std::vector<std::string> former_names;
     std::string stored_name;
@@ -157,7 +157,7 @@ struct Supervisor {
     std::vector<Field> constants;
     std::vector<Function> overrides; // defined in the class
     std::vector<Function> functions; // private
-    Function children;               // defined in the source; its body stands before the list
+    Function children;               // defined in the source file; its body precedes the list
     std::vector<ListedChild> listed;
     Lines closing; // comments after the last child
 };
@@ -170,14 +170,14 @@ struct Global {
     bool constant = false; // inline constexpr
 };
 
-/// The definitions of the source file, in the order of the Janus file.
+/// Refers to one definition of the source file. They are printed in the order of the Janus file.
 struct Definition {
     enum class Kind : std::uint8_t { function, actor, supervisor };
     Kind kind{};
     std::size_t index = 0; // into the unit's list of that kind
 };
 
-/// A `test` block, as the program's list of tests has it.
+/// The entry of a `test` block in the program's list of tests.
 struct Test {
     std::string title;
     std::string function; // in the namespace of the module
@@ -187,16 +187,16 @@ struct Test {
 struct Unit {
     std::string module_path;                // "chat/room.jan"
     std::string name_space;                 // "chat::room"
-    Lines doc;                              // //! of the module
+    Lines doc;                              // the `//!` comments of the module
     std::vector<std::string> includes;      // modules whose headers the header needs
-    Lines foreign_declarations;             // types of siblings it only refers to
+    Lines foreign_declarations;             // forward declarations of types of sibling modules
     std::vector<std::string> late_includes; // modules that only the bodies of its templates need
     bool is_reentered = false;              // its first include may include this header in turn
     std::vector<std::string> source_includes;
     std::vector<std::string> foreign_headers; // use cpp "…"
 
     std::vector<DataType> types;
-    bool types_elsewhere = false; // the header of a sibling has them
+    bool types_elsewhere = false; // the header of a sibling module defines the types
     std::vector<Global> globals;
     std::vector<Function> functions;
     std::vector<Impl> impls;
@@ -208,8 +208,8 @@ struct Unit {
     bool runs_tests = false; // `int main` runs the tests
     std::vector<Test> tests;
     bool compares = false;                  // an assertion shows the values it compared
-    std::vector<std::string> not_simulable; // functions of C++
-    std::uint32_t number = 0;               // of the file: tests run in the order of the files
+    std::vector<std::string> not_simulable; // C++ functions that the simulator cannot run
+    std::uint32_t number = 0;               // the number of the file, which orders the tests
     std::string program_name;
 };
 

@@ -100,7 +100,7 @@ private:
             if (declared.impl->trait)
                 functions_of_trait(*declared.impl);
         }
-        if (declared.trait) { // each `impl` has the default methods as its own
+        if (declared.trait) { // Each `impl` has its own copy of the default methods.
             from_ = std::max(from_, declared.trait->declaration.end);
             if (cpp::Impl made = lower_impl_of_dyn(module_, *declared.trait); !made.methods.empty())
                 unit_.impls.push_back(std::move(made));
@@ -115,7 +115,7 @@ private:
             supervisor(*declared.supervisor);
     }
 
-    /// The ordinary comments before a declaration.
+    /// Takes the ordinary comments before a declaration.
     cpp::Lines leading(Entity const& entity)
     {
         cpp::Lines comments = module_.comments.take(std::min(from_, entity.declaration.begin),
@@ -149,7 +149,7 @@ private:
             unit_.types[at].doc = comments;
     }
 
-    /// `Type` is a struct or an enum.
+    /// Defines the functions that compute the field defaults of a struct or an enum.
     template <class Type> void defaults(Type const& declared)
     {
         for (cpp::Function& made : default_functions(module_, declared))
@@ -159,20 +159,22 @@ private:
     void methods(std::vector<Function*> const& all)
     {
         for (Function* method : all) {
-            bool const own = method->module == &module_.module; // or an impl elsewhere adds it
+            // Otherwise, an impl elsewhere adds it.
+            bool const own = method->module == &module_.module;
             if (own && method->body && done_.insert(method).second)
                 function(*method, is_written_here(*method) ? leading(*method) : cpp::Lines{});
         }
     }
 
-    /// The version of a function for those that wait, or what a trait provides, may stand in
-    /// another module's source.
+    /// Returns whether the source of the function is in this module. The waiting variant of a
+    /// function, or the default method of a trait, may come from another module.
     bool is_written_here(Function const& function) const
     {
         return function.span.file == module_.module.file;
     }
 
-    /// What generic code calls through a bound, and what C++ calls for `a < b`.
+    /// Adds the `janus::Impl` through which generic code calls the methods, or the C++ operators
+    /// for a built-in trait.
     void functions_of_trait(Impl const& impl)
     {
         if (is_built_in(*impl.trait))

@@ -1,6 +1,6 @@
-//! One checked module becomes one C++ unit. All decisions about the C++ are made here and in the
-//! files this one uses; emit only prints. What cannot be lowered is reported as C0001. Pure apart
-//! from the sink; used by one thread.
+//! Turns one checked module into one C++ unit. Lowering makes all decisions about the C++, and emit
+//! only prints it. A construct that cannot be lowered is reported as C0001. The only side effect is
+//! on the diagnostics, which must be used by one thread.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -12,9 +12,9 @@
 namespace janus::lowering {
 
 struct LowerOptions {
-    bool wrap = false;  // unchecked arithmetic
+    bool wrap = false;  // integer arithmetic wraps around instead of panicking
     bool main = true;   // the entry module gets its `int main`
-    bool tests = false; // which runs the tests
+    bool tests = false; // `int main` runs the tests
 };
 
 cpp::Unit lower_module(semantics::Program const& program, semantics::Module const& module,

@@ -1,5 +1,6 @@
-//! Shared by all parts of lowering while one module is lowered: the program, the names, the
-//! comments, the sink. Spells types as this module's code sees them. Used by one thread.
+//! Holds what all of lowering shares while it works on one module: the program, the names, the
+//! comments and the diagnostics. It spells types as the module's code sees them. Used by one
+//! thread.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -27,26 +28,26 @@ struct ModuleContext {
     EntityNames const& names;
     diagnostics::Diagnostics& diagnostics;
     Comments comments;
-    bool wrap;             // unchecked arithmetic
+    bool wrap;             // integer arithmetic wraps around instead of panicking
     bool tests = false;    // failed assertions show the values they compared
-    bool compares = false; // one did
+    bool compares = false; // at least one assertion shows its values
     source::SourceFile const* file;
-    source::Span place; // what is lowered now, for complaints about its types
-    NameSet hidden;     // names that mean something else where code is printed now
+    source::Span place; // the declaration being lowered, for diagnostics about its types
+    NameSet hidden;     // names that mean something else in the current C++ scope
 
-    /// Type parameters that are spelled as their arguments where code is printed now.
+    /// Type parameters that are spelled as their arguments in the current C++ scope.
     std::map<semantics::TypeRef, std::string> parameter_spellings;
 
-    /// "ChatMsg" in its own module, "chat::ChatMsg" elsewhere or where the short name is hidden.
+    /// Returns "ChatMsg" in its own module, and "chat::ChatMsg" elsewhere or if the name is hidden.
     std::string spell(semantics::Entity const& entity) const;
-    /// With the arguments of a generic actor: "Stack<std::int64_t>".
+    /// Returns the name with type arguments, such as "Stack<std::int64_t>".
     std::string spell(semantics::Entity const& entity,
                       std::span<semantics::TypeRef const> arguments) const;
-    /// An actor from inside: "Stack<T>".
+    /// Returns the actor's class as its own members spell it, such as "Stack<T>".
     std::string spell_class(semantics::Actor const& actor) const;
     std::string qualified(semantics::Entity const& entity) const;
     std::string spell(semantics::TypeRef type) const;
-    /// As code outside of every namespace sees it.
+    /// Returns the type as code outside of every namespace spells it.
     std::string spell_global(semantics::TypeRef type) const;
     /// Returns what `make` returns, while all names are spelled as `spell_global` does.
     template <class Make> auto globally(Make const& make) const
@@ -56,36 +57,37 @@ struct ModuleContext {
         global_ = before;
         return made;
     }
-    /// As the result of a function, the only place where `void` is not a `janus::Unit`.
+    /// Returns the type as a function result, the only position where `void` is not `janus::Unit`.
     std::string spell_result(semantics::TypeRef type) const;
-    /// The name to call a function by, whether Janus or C declares it.
+    /// Returns the name by which to call a function, whether Janus or C declares it.
     std::string spell_function(semantics::Function const& function) const;
-    /// "janus::Impl<Shape, T>": the methods with which `type` implements `trait`.
+    /// Returns the class with the methods that implement `trait` for `type`: "janus::Impl<Shape,
+    /// T>".
     std::string spell_impl(semantics::TypeRef trait, semantics::TypeRef type) const;
-    /// "janus::Task<>" of the result type.
+    /// Returns the `janus::Task` for a result type.
     std::string spell_task(semantics::TypeRef result) const;
-    /// How a plain function takes it: small values as they are, the rest by reference.
+    /// Returns the type as a parameter: small types by value, and all others by `const&`.
     std::string spell_parameter(semantics::TypeRef type) const;
 
-    /// The member name of a field.
+    /// Returns the C++ member name of a field.
     std::string field(semantics::Field const& field) const;
 
-    /// A piece of the source as written, on one line.
+    /// Returns a piece of the source text, joined into one line.
     std::string text_of(source::Span span) const;
 
     void unsupported(source::Span span, std::string_view feature);
 
 private:
-    mutable bool global_ = false; // spelling for code outside of the namespace
+    mutable bool global_ = false; // names are spelled for code outside of the namespace
 
     std::string spell_in(semantics::Module const* owner, std::string const& name) const;
     std::string spell_arguments(std::span<semantics::TypeRef const> arguments) const;
 };
 
-/// Copied like a number: no destructor, no more than a word or two.
+/// Returns whether the type is copied like a number: it has no destructor and is at most two words.
 bool is_small(semantics::TypeRef type);
 bool is_void(semantics::TypeRef type);
-/// The C++ name of a field unless that is its type's name: tuple payloads have item0, item1, …
+/// Returns the default C++ name of a field. The fields of a tuple payload are item0, item1, …
 std::string field_name(semantics::Field const& field);
 
 } // namespace janus::lowering

@@ -104,8 +104,8 @@ std::string Calls::type_arguments(std::span<TypeRef const> arguments) const
 
 namespace {
 
-/// The type arguments of the owner, then those of the function. They are always written, because
-/// C++ deduces nothing from a closure or a result.
+/// Returns the type arguments of the owner, followed by those of the function. They are always
+/// written out, because C++ deduces nothing from a closure or a result.
 std::vector<TypeRef> all_type_arguments(Call const& call)
 {
     std::vector<TypeRef> all;
@@ -121,7 +121,7 @@ std::vector<TypeRef> all_type_arguments(Call const& call)
     return all;
 }
 
-/// The runtime and hand-written C++ may return this as a `Result<void, E>`.
+/// Returns whether the runtime or hand-written C++ may return this type as a `Result<void, E>`.
 bool is_result_of_void(TypeRef type)
 {
     return type->kind == TypeKind::result && is_void(type->arguments[0]);
@@ -154,7 +154,7 @@ cpp::Expr Calls::call(Expr& expression)
         callee = cpp::name(trait_method(made));
     }
     auto arguments = in_written_order(made);
-    // A method that waits refers to its receiver for longer than a temporary lives.
+    // A method that waits keeps a reference to its receiver, which would outlive a temporary.
     if (function.suspends && function.owner && !function.is_static &&
         !is_small(made.arguments[0]->type) && !is_stored(*made.arguments[0]) &&
         arguments[0].kind != cpp::ExprKind::name && !function.mutates_self)
@@ -191,13 +191,13 @@ std::vector<cpp::Expr> Calls::in_written_order(Call& call)
     bool in_order = true;
     for (Expr const* argument : call.arguments) {
         if (!argument || !call.span.contains(argument->span))
-            continue; // a default, or what a pipe hands on
+            continue; // a default argument, or the left side of a pipe
         in_order = in_order && argument->span.begin >= last;
         last = argument->span.begin;
     }
     if (in_order) {
         auto parts = operands(wanted, OperandOrder::unspecified, &call);
-        // Among overloads C++ prefers a template for any type.
+        // Among overloads, C++ would prefer a template to converting a lambda to `janus::Function`.
         if (module_.names.is_overloaded(call.function))
             annotate_function_types(call, TypeKind::function, parts);
         return parts;
@@ -238,7 +238,7 @@ TypeRef Calls::function_result(Call const& call) const
     return call.type && call.type->kind != TypeKind::never ? call.type : call.function->result;
 }
 
-/// Methods that slices have themselves; for the rest they are copied.
+/// Returns whether slices have this method. For any other method, the slice is copied to a list.
 static bool is_slice_method(Function const& function)
 {
     return function.mutates_self || function.name == "len" || function.name == "is_empty";
@@ -291,7 +291,7 @@ cpp::Expr Calls::call_builtin(Expr& expression)
         wanted_operands.push_back({made.arguments[i], use, receiver, changed});
     }
     auto parts = operands(wanted_operands, OperandOrder::unspecified, &made);
-    annotate_function_types(made, TypeKind::parameter, parts); // of what `fold` begins with
+    annotate_function_types(made, TypeKind::parameter, parts); // for the initial value of `fold`
     spread_functions(made, parts);
     if (made.in_parallel)
         parts.push_back(cpp::name("janus::Handling::in_parallel"));

@@ -36,7 +36,7 @@ void Channels::for_channel(For& loop)
 std::string Channels::select_operation(SelectCase& one, bool may_be_moved)
 {
     cpp::Expr channel = value(*one.channel);
-    // A case does not keep its channel alive.
+    // A select case does not keep its channel alive, so a variable has to.
     if (one.channel->kind != ExprKind::local || is_mutable_place(*one.channel) || may_be_moved)
         channel = cpp::name(temporary("channel", one.channel->type, std::move(channel)));
     std::vector<cpp::Expr> content;
@@ -66,7 +66,7 @@ void Channels::select(Expr& expression, Target const& target)
     auto& made = as<Select>(expression);
     bool const valued = !is_void(expression.type) && target.kind != Target::Kind::discard;
     Target const branch = valued ? parts_.targets.declare_first(target) : Target{};
-    // Values held by the cases end with the statement.
+    // The block ends the lifetime of the values that the cases hold.
     cpp::Stmt scope = cpp::statement(cpp::StmtKind::block);
     scope.body = block_of([&] { select_inside(made, branch); });
     add(std::move(scope));
@@ -104,7 +104,7 @@ void Channels::select_inside(Select& made, Target const& target)
         add(cpp::expression(cpp::method(select, "set_default", {})));
     else if (made.timeout)
         add(cpp::expression(cpp::method(select, "set_timeout", {std::move(timeout)})));
-    // With a time-out alone there is nothing to choose.
+    // A `select` with only a timeout has no case to choose.
     std::string const chosen = made.cases.empty() ? std::string() : names_.make("chosen");
     cpp::Expr waiting = cpp::prefix("co_await ", select);
     add(chosen.empty() ? cpp::expression(std::move(waiting))

@@ -16,7 +16,8 @@ static bool is_captured_by_reference(Closure const& closure, Local const& local)
     return local.reference || (local.self && closure.borrows_self);
 }
 
-/// A scalar constant may be used without being captured; clang objects if it is captured plainly.
+/// Returns the entry of the capture list for a local. A scalar constant is captured as `x = x`,
+/// because clang warns that a plain capture of it is unnecessary.
 static std::string capture_text(Closure const& closure, Local const& local, std::string const& name)
 {
     if (is_captured_by_reference(closure, local))
@@ -30,7 +31,7 @@ static std::string capture_text(Closure const& closure, Local const& local, std:
 
 namespace {
 
-/// Whether a function does more with its own name than call it.
+/// Finds out whether a function uses its own name as a value, rather than only calling it.
 class OwnName final : public Visitor {
 public:
     explicit OwnName(Local const* itself) : itself_(itself) {}
@@ -60,7 +61,7 @@ public:
 
 private:
     Local const* itself_;
-    int closures_ = 0; // around what is looked at
+    int closures_ = 0; // the number of closures around the visited expression
 };
 
 bool is_own_value(Function const& function, Local const* itself)
@@ -191,7 +192,7 @@ cpp::Expr Closures::recursive(Local const& itself, cpp::Expr self_taking)
     return cpp::call(module_.spell(itself.type) + "::recursive", {std::move(self_taking)});
 }
 
-/// How a closure that waits takes what it captured.
+/// Returns the type of the parameter through which a closure that waits receives a capture.
 static std::string capture_parameter_type(ModuleContext const& module, Closure const& written,
                                           Local const& local)
 {

@@ -70,7 +70,7 @@ void ControlFlow::return_(Jump& jump)
         return parts_.regions.leave();
     bool const fails =
         given->kind == ExprKind::convert && as<Convert>(*given).conversion == Conversion::fail;
-    // An error tells where it was made.
+    // An error records the source position where it is created.
     if (fails && body_.pending.span.empty())
         body_.pending.span = jump.span;
     if (fails && shape_.throws_errors) {
@@ -127,7 +127,7 @@ cpp::Expr ControlFlow::attempt(Expr& operand, std::string& name)
     return cpp::prefix("*", moves ? cpp::move(cpp::name(name)) : cpp::name(name));
 }
 
-/// Its errors tell a place in the program already.
+/// Returns whether the expression calls a Janus function, whose errors already have a position.
 static bool calls_janus(Expr const& expression)
 {
     return expression.kind == ExprKind::call && as<Call>(expression).function->cpp_name.empty();
@@ -138,7 +138,7 @@ void ControlFlow::leave_with_error(Propagate const& propagate, std::string const
     TypeRef const result = shape_.result;
     cpp::Expr const outcome = cpp::name(attempt);
     bool const fallible = result && result->kind == TypeKind::result;
-    // An error of the runtime gets its place here, and one that is thrown.
+    // An error from the runtime, or an error that is thrown, gets its source position here.
     if ((!fallible || !calls_janus(*propagate.operand)) && body_.pending.span.empty())
         body_.pending.span = propagate.span;
     if (!fallible)

@@ -44,7 +44,8 @@ std::vector<cpp::Stmt> FunctionBodies::lower(Expr& body, LocalUsage usage)
         into(body, target);
     if (returns && body.type && body.type->kind == TypeKind::void_)
         parts_.targets.finish_unit(target);
-    // The type may suspend without the body ever waiting; C++ wants to see that it is a coroutine.
+    // A function may be declared to suspend although its body never waits. It then needs a
+    // `co_return` to be a C++ coroutine.
     if (shape_.coroutine && !returns && !awaits(statements))
         add(cpp::jump("co_return"));
     body_.out = nullptr;
@@ -76,7 +77,7 @@ cpp::Expr FunctionBodies::lower_guard(Expr& expression)
     Stmts before = collected([&] { lowered = value(expression, use_pass); });
     if (before.empty())
         return lowered;
-    // It does not wait, so a function that is called at once can hold the statements.
+    // A guard never waits, so an immediately invoked lambda can hold its statements.
     cpp::Lambda lambda;
     lambda.captures.push_back("&");
     lambda.result = module_.spell(expression.type);

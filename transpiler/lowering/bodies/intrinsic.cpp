@@ -298,7 +298,7 @@ cpp::Expr Intrinsics::send(Expr& expression)
     std::vector<Operand> wanted;
     for (Expr* argument : made.arguments)
         wanted.push_back({argument, argument == made.arguments.back() ? use_take : use_read});
-    // A case travels as it is, without the variant around it.
+    // The case is sent by itself, without the variant around it.
     body_.bare_case = made.arguments.back();
     parts = operands(wanted, OperandOrder::left_to_right);
     if (made.intrinsic == Intrinsic::send_after) {
@@ -326,7 +326,7 @@ cpp::Expr Intrinsics::ask(Expr& expression)
     std::vector<cpp::Expr> arguments{parts[1]};
     if (parts.size() > 2)
         arguments.push_back(as_time(*made.arguments[2], parts[2]));
-    // Without a `Reply` field the runtime chooses the type: it waits for the acknowledgement.
+    // Without a `Reply` field, the request waits for the acknowledgement, which has no value.
     Expr const& message = *made.arguments[1];
     bool const has_reply = message.kind == ExprKind::construct_case &&
                            as<ConstructCase>(message).case_->reply_field >= 0;
@@ -368,7 +368,7 @@ cpp::Expr Intrinsics::child(Expr& expression)
     }
     bool const computed = expression.type->kind == TypeKind::option;
     TypeRef const reference = computed ? expression.type->arguments[0] : expression.type;
-    // A pool's child is made anew, so its class is needed; an existing one only has a protocol.
+    // Starting a child of a pool needs its class. Looking up a child needs only its protocol.
     std::string const which = made.supervisor ? module_.spell(*made.supervisor)
                               : starts        ? module_.spell(*made.actor, made.type_arguments)
                                               : module_.spell(reference->arguments[0]);
@@ -411,7 +411,7 @@ cpp::Expr Intrinsics::send_reply(Call& made)
     }
     if (conversion && conversion->conversion == Conversion::fail) {
         Expr* error = conversion->operand;
-        // `fail` takes any error, so it need not become an open one first.
+        // `fail` accepts any error, so the conversion to the open error type is unnecessary.
         if (error->kind == ExprKind::convert &&
             as<Convert>(*error).conversion == Conversion::error_widen)
             error = as<Convert>(*error).operand;

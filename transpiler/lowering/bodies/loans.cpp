@@ -17,7 +17,7 @@ bool Loans::needs_loan(Expr const& call, Expr const& argument) const
         semantics::arguments_of(call).empty() ? nullptr : lent_place(call, argument);
     if (!place)
         return false;
-    // A copy of an object serves as long as nothing changes the object.
+    // A copy of the object is enough as long as nothing changes the object.
     if (place != &argument && argument.type->kind == TypeKind::dyn)
         return argument.type->trait->changes_objects ||
                semantics::may_change(module_.program, accesses_during(call), *place);

@@ -31,8 +31,8 @@ bool is_indexed(TypeRef type)
 
 namespace {
 
-/// The view that stands for this call in the head of a loop; empty if there is none. Its pairs hold
-/// references, so they must be taken apart at once.
+/// Returns the view that replaces this call in the head of a loop, or an empty string. The pairs of
+/// a view hold references, so the loop must destructure them immediately.
 std::string view_for(Expr const& iterable, For const& loop)
 {
     if (iterable.kind != ExprKind::call)
@@ -52,7 +52,7 @@ std::string view_for(Expr const& iterable, For const& loop)
     return name == "enumerate" ? "janus::enumerated" : "";
 }
 
-/// Whether a round of some loop may end the turn. Closures are functions of their own.
+/// Returns whether a loop in the body may end the turn. Loops inside closures do not count.
 bool has_counted_loop(Expr& body)
 {
     class Finder final : public Visitor {
@@ -111,7 +111,7 @@ std::vector<cpp::Stmt> Loops::loop_body(Stmt& loop, Expr& body)
     std::string const& next = body_.loops[&loop].next;
     if (next.empty())
         return made;
-    // The label must not be reached past the declarations of the body.
+    // The body gets its own block, because a `goto` must not jump past its declarations.
     cpp::Stmt inner = cpp::statement(cpp::StmtKind::block);
     inner.body = std::move(made);
     Stmts labelled;
@@ -195,7 +195,8 @@ bool Loops::for_range(For& loop)
                        is_integer(loop.pattern->type) && !(local && local->shared_cell);
     if (!plain || (!named && loop.pattern->kind != PatternKind::wildcard))
         return false;
-    // The largest value has no successor to stop at. Narrow types have many of them.
+    // `i <= last` never fails if `last` is the maximum of its type. For narrow types, the smallest
+    // of their maxima is assumed.
     bool const wide = integer_bits(loop.pattern->type) >= 64;
     std::uint64_t const largest =
         wide ? std::numeric_limits<std::int64_t>::max() : std::numeric_limits<std::int8_t>::max();
@@ -249,7 +250,8 @@ cpp::Expr Loops::iterated(Expr& iterable, For& loop, bool is_viewed)
         return cpp::name(name);
     }
     bool const place = root_of(iterable) != nullptr || iterable.kind == ExprKind::global;
-    // The list that a view stands for would not see what is written through a slice or a `let`.
+    // A view must behave like the new list that it replaces, which would not see later writes
+    // through a slice or a `let`.
     bool const is_snapshot =
         &iterable != loop.iterable && (!root_of(iterable) || is_mutable_place(iterable));
     Accesses body_accesses = accesses_of(*loop.body);

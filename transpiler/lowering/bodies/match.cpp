@@ -19,7 +19,8 @@ bool is_plain(Pattern const* pattern)
            (pattern->kind == PatternKind::binding && !as<BindingPattern>(*pattern).inner);
 }
 
-/// A case whose fields are only named, or several cases without names.
+/// Returns whether the pattern can be a label of a `switch`: either a case whose fields are only
+/// bound to names, or several cases that bind nothing.
 bool is_switchable(Pattern const& pattern, std::set<Case const*>& seen)
 {
     if (pattern.kind == PatternKind::either) {
@@ -222,7 +223,7 @@ void Matches::match_switch(Match& match, cpp::Expr const& subject, Target const&
         choice.cases.push_back(std::move(rest));
     }
     add(std::move(choice));
-    // The compiler does not know that an enum holds no other value.
+    // The C++ compiler does not know that an enum holds no other value.
     bool const must = target.kind != Target::Kind::discard;
     bool const leaves = match.type->kind == TypeKind::never || target.kind == Target::Kind::return_;
     if (!otherwise && (leaves || (must && !all)))
@@ -264,10 +265,10 @@ void Matches::match_chain(Match& match, cpp::Expr const& subject, Target const& 
     struct Branch {
         std::vector<cpp::Expr> conditions;
         Stmts body;
-        bool passes = false; // the body itself finds out whether the arm is taken
+        bool passes = false; // the body tests whether the arm is taken
     };
     std::vector<Branch> branches;
-    std::string taken; // the variable that says so
+    std::string taken; // the variable that records whether an arm was taken
     for (MatchArm& arm : match.arms) {
         Bindings bindings;
         Branch branch;

@@ -1,6 +1,6 @@
-// The operands of one operation. This is where C++ is kept from holding a reference that other code
-// can invalidate (decision 102): operands are evaluated from left to right, places are looked up
-// last, and what the operation itself may change is passed as a copy or as a loan.
+// This file keeps C++ from holding a reference that other code can invalidate (decision 102).
+// Operands are evaluated from left to right, places are looked up last, and whatever the operation
+// itself may change is passed as a copy or as a loan.
 #include "lowering/bodies/operands.hpp"
 
 #include "lowering/bodies/parts.hpp"
@@ -89,7 +89,7 @@ Operands::Lowered Operands::lower_operand(Operand const& operand, Effect later,
 {
     Expr& expression = *operand.expression;
     if (is_void(expression.type) && !operand.borrows)
-        return {value(expression, use_store), Effect::none}; // `void` is a value like others here
+        return {value(expression, use_store), Effect::none}; // a `janus::Unit`
     if (operation && (parts_.loans.needs_loan(*operation, expression) ||
                       is_viewed_late(*operation, expression))) {
         parts_.places.save_indices(expression);
@@ -110,7 +110,7 @@ Operands::Lowered Operands::lower_operand(Operand const& operand, Effect later,
 void Operands::keep(Operand const& operand, Lowered& lowered)
 {
     TypeRef const type = operand.expression->type;
-    // Later operands may have been spelled already.
+    // Later operands are already lowered, so the name must not clash with their variables.
     cpp::Expr const held = cpp::name(
         declare_temporary(names_.make_for_outer_scope("value"), type, std::move(lowered.text)));
     lowered = {operand.use.taken && !is_small(type) ? cpp::move(held) : held};

@@ -14,8 +14,8 @@ namespace {
 
 struct Spelling {
     BinaryOp op;
-    std::string_view symbol;   // empty: only as a function
-    std::string_view function; // empty: only as an operator
+    std::string_view symbol;   // empty if only a function exists
+    std::string_view function; // empty if only an operator exists
 };
 constexpr std::array spellings{
     Spelling{BinaryOp::equal, "==", ""},
@@ -52,7 +52,7 @@ bool is_literal(Expr const& expression)
     return expression.kind == ExprKind::integer || expression.kind == ExprKind::string;
 }
 
-/// C++ promotes it to `int`, or may do so.
+/// Returns whether C++ may promote a value of this type to `int`.
 bool is_narrow(TypeRef type)
 {
     return is_any_number(type) || (is_integer(type) && integer_bits(type) < 32);
@@ -87,7 +87,7 @@ cpp::Expr Operators::unary(Expr& expression)
 cpp::Expr Operators::compute(BinaryOp op, cpp::Expr left, cpp::Expr right, TypeRef type)
 {
     Spelling const& spelling = spelling_of(op);
-    // The functions know the place of their caller, which a panic reports.
+    // The functions take the source position of their caller, so that a panic can report it.
     bool const scales_time =
         type->kind == TypeKind::structure && (op == BinaryOp::multiply || op == BinaryOp::divide);
     bool const function = spelling.symbol.empty() || scales_time ||
@@ -112,7 +112,7 @@ cpp::Expr Operators::compute(BinaryOp op, cpp::Expr left, cpp::Expr right, TypeR
 
 namespace {
 
-/// Both sides are one variable or one case, of a type whose values equal themselves.
+/// Returns whether both sides are the same variable or case, of a type whose equality is reflexive.
 bool has_equal_sides(Binary const& made)
 {
     TypeRef const type = made.left->type;
@@ -133,7 +133,7 @@ cpp::Expr Operators::binary(Expr& expression)
 {
     auto& made = as<Binary>(expression);
     TypeRef const type = made.left->type;
-    // C++ compilers warn of `x == x`.
+    // C++ compilers warn about `x == x`.
     if (made.op <= BinaryOp::greater_equal && has_equal_sides(made)) {
         bool const equal = made.op == BinaryOp::equal || made.op == BinaryOp::less_equal ||
                            made.op == BinaryOp::greater_equal;
@@ -142,7 +142,7 @@ cpp::Expr Operators::binary(Expr& expression)
     bool const deduces = spelling_of(made.op).symbol.empty() || is_literal(*made.right) ||
                          (is_integer(type) && !spelling_of(made.op).function.empty());
     bool const joins = type->kind == TypeKind::structure;
-    // An appended text may be built in the left operand's place.
+    // A concatenation may reuse the storage of its left operand.
     bool const appends = joins && (made.op == BinaryOp::add || made.op == BinaryOp::concatenate);
     Use const left{deduces || appends || !is_literal(*made.left), appends};
     auto parts =
@@ -188,10 +188,11 @@ cpp::Expr Operators::convert(Expr& expression, Use use)
         return use.typed ? cpp::call(type, {std::move(inner)}) : inner;
     }
     case Conversion::fail: {
-        // Made here and not inside the library, the result knows this place.
+        // The result is constructed here and not inside the library, so that it records this source
+        // position.
         bool const typed = use.typed || shape_.coroutine;
         cpp::Expr inner = value(operand, {true, use.taken});
-        // `E ! E`, or `T ! E` where T may be E: C++ would take it for a success.
+        // For `E ! E`, or `T ! E` where T may be E, C++ would mistake the error for a success.
         TypeRef const success = expression.type->arguments[0];
         if (success == operand.type || success->kind == TypeKind::parameter)
             inner = cpp::call("janus::failure", {std::move(inner)});

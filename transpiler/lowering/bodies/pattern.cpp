@@ -18,7 +18,6 @@ cpp::Expr content(cpp::Expr subject)
     return cpp::prefix("*", std::move(subject));
 }
 
-/// The variable two alternatives of a pattern may be tested through twice.
 void append(std::vector<cpp::Expr>& conditions, cpp::Expr condition)
 {
     conditions.push_back(std::move(condition));

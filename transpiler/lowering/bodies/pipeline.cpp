@@ -1,4 +1,4 @@
-// `xs.map(f).filter(g).sum()` as one loop, where nobody can tell in which order `f` and `g` run.
+// A chain is only fused if its functions are pure, because fusing interleaves their calls.
 #include "lowering/bodies/pipeline.hpp"
 
 #include "lowering/bodies/parts.hpp"
@@ -18,7 +18,7 @@ bool is_pure_function(Expr const& given)
     return given.kind == ExprKind::function_reference && is_pure(*as<FunctionRef>(given).function);
 }
 
-/// Its name in C++, if it is a method of the library that does not wait.
+/// Returns the C++ name of a library method that does not wait, and otherwise an empty string.
 std::string_view method_of(Call const& call)
 {
     Function const& function = *call.function;
@@ -33,11 +33,12 @@ bool is_step(Expr const& node)
     if (name != "map" && name != "filter")
         return false;
     Expr const& function = *as<Call>(node).arguments[1];
-    bool const takes_element = function.type->arguments.size() == 2; // and not a tuple's parts
+    bool const takes_element = function.type->arguments.size() == 2; // and not the parts of a tuple
     return takes_element && is_pure_function(function);
 }
 
-/// Only those that take all elements: else a panic might be left out.
+/// Returns whether the call can end a fused chain. Only calls that consume all elements qualify,
+/// because stopping early could skip a panic.
 bool is_end(Call const& call)
 {
     std::string_view const name = method_of(call);
@@ -69,7 +70,7 @@ std::optional<cpp::Expr> Pipelines::pipeline(Call& last)
         source = as<Call>(*source).arguments[0];
     if (source == last.arguments[0] || !is_indexed(source->type))
         return std::nullopt;
-    parts_.calls.take_result_variable(); // not by a wait in the source
+    parts_.calls.take_result_variable(); // A wait in `source` must not initialise the variable.
     cpp::Expr made = cpp::call("janus::fused", {value(*source)});
     std::reverse(calls.begin(), calls.end());
     for (Call* call : calls) {

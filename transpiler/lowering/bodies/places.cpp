@@ -1,5 +1,5 @@
-// Places such as `graph.edges[i]`. Their indices are evaluated where they stand in the source; the
-// C++ expression that looks the storage up is placed behind everything else that must run first.
+// The indices of a place such as `graph.edges[i]` are evaluated in source order. The C++ expression
+// that looks up the storage comes after everything else that must run first.
 #include "lowering/bodies/places.hpp"
 
 #include "lowering/bodies/parts.hpp"
@@ -29,7 +29,8 @@ cpp::Expr Places::place(Expr& expression, Effect later, Intent intent)
     case ExprKind::index:
         return place_of_element(as<Index>(expression), later, intent);
     case ExprKind::call:
-        // Checked even behind a test against `null`, because an argument may have undone that.
+        // The access is checked even after a test against `null`, because an argument may have
+        // reset the option.
         if (auto const& made = as<Call>(expression); is_unwrap(*made.function) && path_of(made))
             return cpp::method(place(*made.arguments[0], later, intent), "content", {});
         return value(expression, use_read);

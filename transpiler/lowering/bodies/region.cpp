@@ -1,5 +1,6 @@
-// Blocks whose end has work to do that C++'s own scopes cannot: it waits, or it must know how the
-// block was left. The block is a `try`; every way out of it is noted and taken after the work.
+// A region is a block whose end has work that a C++ destructor cannot do, because the work waits or
+// must know how the block was left. The block becomes a `try`. Each exit from it is recorded, and
+// is carried out after the work.
 #include "lowering/bodies/region.hpp"
 
 #include "lowering/bodies/parts.hpp"
@@ -159,7 +160,7 @@ void Regions::deferred_region(Defer& deferred, std::span<Stmt* const> rest, Expr
     for (Let* evaluated : deferred.evaluated)
         parts_.statements.let(*evaluated);
     for (Local const* used : local_usage_in(*deferred.body).used) {
-        if (is_numeric(used->type)) // a tight loop must not keep it to itself
+        if (is_numeric(used->type)) // A tight loop must not keep this number in a copy.
             body_.deferred.insert(used);
     }
     bool const valued = last && target.kind == Target::Kind::declare && !is_void(last->type);
@@ -183,7 +184,7 @@ void Regions::deferred_region(Defer& deferred, std::span<Stmt* const> rest, Expr
         block.body = std::move(work);
         add(std::move(block));
     }
-    // A value at the end of the function has left it by now.
+    // A value at the end of the function has already been returned, so control cannot fall through.
     bool const returned = last && target.kind == Target::Kind::return_;
     dispatch_exits(region, ends || returned);
 }

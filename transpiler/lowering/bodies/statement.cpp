@@ -19,7 +19,7 @@ bool Statements::statements(std::span<Stmt* const> list, Expr* last, Span around
     std::uint32_t from = around.begin;
     auto const begin = [&](Span span) {
         auto comments = module_.comments.take(from, span.begin);
-        // Inside another statement the place of the first line is already taken.
+        // This replaces any pending position of an enclosing statement.
         body_.pending.span = span;
         body_.pending.comments.insert(body_.pending.comments.end(), comments.begin(),
                                       comments.end());
@@ -151,7 +151,7 @@ void Statements::let(Stmt& statement)
         into(*made.value, Target{});
         add(cpp::declare(type, name));
     } else if (made.value->type->kind == TypeKind::never && !is_void(local.type)) {
-        // The code behind it is never reached, but uses the name.
+        // The following code is unreachable, but it uses the name.
         cpp::Expr nothing = value(*made.value);
         add(cpp::declare(type, name, std::move(nothing)));
     } else {
@@ -164,7 +164,8 @@ void Statements::let(Stmt& statement)
     bind(&local, cpp::name(name), true);
 }
 
-/// A plain C++ reference serves unless the place may move, or be shared, while the name is in use.
+/// Uses a plain C++ reference unless the place may move, or become shared, while the name is in
+/// use.
 void Statements::let_reference(Let& let)
 {
     Local const& local = *let.local;
@@ -221,7 +222,7 @@ void Statements::assign(Stmt& statement)
         cpp::Expr early = cpp::name(temporary("value", made.target->type, std::move(result)));
         return add(cpp::assign(target, cpp::move(std::move(early))));
     }
-    // C++ would read `tree.children[0]` while it overwrites `tree`.
+    // Without a copy, C++ would read `tree.children[0]` while it overwrites `tree`.
     if (!is_small(made.value->type) && !is_void(made.value->type) &&
         semantics::may_change(module_.program, accesses_during(made), *made.value)) {
         cpp::Expr copy =
@@ -250,7 +251,7 @@ void Statements::compound_assign(Assign& made, cpp::Expr const& target)
     bool const joins = type->kind == TypeKind::structure &&
                        (made.op == BinaryOp::add || made.op == BinaryOp::concatenate);
     cpp::Expr operand = value(*made.value, use_pass);
-    // The operand is complete before the target is looked up.
+    // The operand must be complete before the target is looked up.
     if (joins && can_move(*made.target) &&
         (effect_of(*made.value) == Effect::any ||
          disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target))))

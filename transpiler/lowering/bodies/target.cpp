@@ -58,7 +58,8 @@ void Targets::finish(cpp::Expr value, Expr const& from, Target const& target)
     case Target::Kind::declare:
         return add(declaration(target.type, target.name, std::move(value)));
     case Target::Kind::return_:
-        // A `defer` runs after this; it must not see the local moved, nor change what is returned.
+        // Return a copy, because a `defer` runs afterwards. It must neither see the local moved
+        // from nor change the returned value.
         if (from.kind == ExprKind::local && body_.deferred.contains(as<LocalRef>(from).local) &&
             !is_small(from.type))
             value = cpp::call(module_.spell(from.type), {std::move(value)});
@@ -142,7 +143,8 @@ void Targets::into(Expr& expression, Target const& target)
 
 bool Targets::into_converted(Convert& made, Target const& target)
 {
-    // A success or a present value made of something with branches: each branch converts itself.
+    // If a branching expression is wrapped in a result or an option, each branch converts its own
+    // value.
     bool const wraps = made.conversion == Conversion::some || made.conversion == Conversion::ok;
     if (!wraps || is_simple(*made.operand))
         return false;

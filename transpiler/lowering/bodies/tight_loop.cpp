@@ -1,5 +1,4 @@
-// Loops whose rounds only compute, and briefly: fairness and sharing are seen to outside of them
-// (decision 83).
+// A tight loop checks for the end of the turn and for shared lists outside of its iterations.
 #include "lowering/bodies/tight_loop.hpp"
 
 #include "lowering/bodies/parts.hpp"
@@ -20,7 +19,7 @@ std::optional<Computation> constant_time_iteration(Stmt& loop)
     return iteration && iteration->is_constant_time ? iteration : std::nullopt;
 }
 
-/// Through a reference, two of its variables may be the same list.
+/// Returns whether two variables of the iteration may be the same list, because one is a reference.
 bool has_aliases(Computation const& iteration)
 {
     int changing = 0;
@@ -34,7 +33,7 @@ bool has_aliases(Computation const& iteration)
     return refers && changing > 1;
 }
 
-/// `list` or `list[row]`.
+/// The list that an access indexes, which is either `list` or `list[row]`.
 struct ListPath {
     Expr* list = nullptr;
     Expr* row = nullptr;
@@ -46,7 +45,7 @@ Local const* local_of(Expr const* node)
     return node && node->kind == ExprKind::local ? as<LocalRef>(*node).local : nullptr;
 }
 
-/// The way to the element, if it is the same in each round.
+/// Returns the list that holds the element, if that list is the same in every iteration.
 std::optional<ListPath> invariant_path(Index const& element, Computation const& iteration)
 {
     ListPath path{element.base};
@@ -146,7 +145,8 @@ TightLoop TightLoops::open_loop(Stmt& loop, std::optional<cpp::Expr> positions)
         return tight;
     if (is_strip_mined(loop))
         tight.strips = names_.make_for_outer_scope("strips");
-    // Without strips the head of the loop runs behind the hoists, and must leave the lists alone.
+    // Without strips, the head of the loop runs after the hoisting, so it must not change the
+    // lists.
     Expr* const head = loop.kind == StmtKind::for_ ? as<For>(loop).iterable : nullptr;
     bool const head_is_harmless =
         !head || !tight.strips.empty() ||
@@ -172,7 +172,7 @@ void TightLoops::keep_in_registers(Expr& part, Computation const& iteration, Tig
     bool const lends = std::ranges::any_of(body_.usage.bound, &Local::reference);
     for (Local const* local : local_usage_in(part).used) {
         if (lends && (local->mutable_ || local->assigned))
-            continue; // it may have a second name
+            continue; // A reference may alias this variable.
         cpp::Expr const outside = body_.locals.contains(local) ? body_.locals[local] : cpp::Expr();
         if (!iteration.variables.contains(local) || !is_numeric(local->type) ||
             local->shared_cell || local->reference || local->self ||
@@ -198,7 +198,7 @@ std::vector<HoistedList> TightLoops::hoist(Computation const& iteration, bool al
         if (auto const path = invariant_path(*element, iteration); path && !is_its_row)
             found.emplace_back(element, *path);
     }
-    // In a plain function that writes nothing, C++ compilers need no help.
+    // C++ compilers optimise a loop that only reads well enough outside of a coroutine.
     if (!also_to_read &&
         std::none_of(found.begin(), found.end(), [](auto& one) { return one.second.is_written; }))
         return {};

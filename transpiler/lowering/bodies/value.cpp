@@ -42,7 +42,7 @@ cpp::Expr Values::value(Expr& expression, Use use)
         body_.separated = outer;
         return cpp::call("janus::separated", {std::move(shared)});
     }
-    // C++ has no value of what does not come back, nor of what comes back with nothing.
+    // C++ has no values for expressions of type `never` or `void`, so placeholders are used.
     bool const never = expression.type && expression.type->kind == TypeKind::never;
     bool const nothing = expression.type && expression.type->kind == TypeKind::void_;
     if (!never && (!nothing || is_stored_value(expression)))
@@ -143,7 +143,7 @@ cpp::Expr Values::element(semantics::Index const& made, cpp::Expr base, cpp::Exp
 {
     TypeRef const type = made.base->type;
     bool const shares = type->kind == TypeKind::structure &&
-                        type->structure->cpp_name != "janus::String"; // which nobody writes into
+                        type->structure->cpp_name != "janus::String"; // strings are immutable
     if (reads && shares)
         return cpp::method(std::move(base), "at", {std::move(at)});
     bool const known = made.index->kind == ExprKind::integer &&
@@ -164,7 +164,7 @@ cpp::Expr Values::composed_value(Expr& expression, Use use)
     case ExprKind::enum_case:
         return enum_case(expression);
     case ExprKind::tuple:
-        // Its constructor sees references, so what is read first must be kept.
+        // The constructor of a tuple takes references, so its operands count as unordered.
         return literal_of(module_.spell(expression.type), as<Many>(expression).elements,
                           OperandOrder::unspecified);
     case ExprKind::list:
@@ -244,7 +244,7 @@ bool is_chain(Expr const& otherwise)
     return block && block->value && is_chain(*block->value);
 }
 
-/// C++ has no value of type never: `panic()` cannot be a branch of `?:`.
+/// Returns whether the branch has the type `never`, like `panic()`, which `?:` cannot hold.
 bool never_ends(Expr const& branch)
 {
     if (branch.type->kind == TypeKind::never)
@@ -255,9 +255,9 @@ bool never_ends(Expr const& branch)
     return block && block->value && never_ends(*block->value);
 }
 
-/// g++ 12 initialises a variable or member wrongly from `true ? Shape{Shape::Dot{1}} : …` where it
-/// can compute the condition itself: variants without value, options that are null. Scalars,
-/// strings and what is already there are safe.
+/// Returns whether g++ 12 compiles this branch of `?:` correctly. If g++ 12 can compute the
+/// condition itself, as in `true ? Shape{Shape::Dot{1}} : …`, it leaves variants without a value
+/// and options null. Scalars, strings, existing values and results of calls are safe.
 bool is_safe_in_conditional(Expr const& branch)
 {
     if (branch.kind == ExprKind::block && as<Block>(branch).value)
@@ -285,7 +285,8 @@ std::optional<cpp::Expr> Values::simple_branching(Expr& expression, Use use)
             return std::nullopt;
         cpp::Expr then;
         cpp::Expr otherwise;
-        // Statements that a branch needs in front of it must not run for the other one.
+        // `?:` is impossible if a branch needs statements, because they would run for both
+        // branches.
         Stmts const needed = block_of([&] {
             then = value(*choice.then, part);
             otherwise = value(*choice.otherwise, part);
@@ -295,7 +296,7 @@ std::optional<cpp::Expr> Values::simple_branching(Expr& expression, Use use)
         return cpp::conditional(value(*choice.condition, use_read), std::move(then),
                                 std::move(otherwise));
     }
-    // The default is evaluated only if it is needed, unless nobody can tell.
+    // `unwrap_or` always evaluates the default, which is only correct if that has no effect.
     if (expression.kind == ExprKind::coalesce) {
         auto& made = as<Coalesce>(expression);
         if (effect_of(*made.otherwise) > Effect::reads || made.otherwise->type != expression.type ||
@@ -355,7 +356,8 @@ cpp::Expr Values::local(Expr const& expression, Use use)
     cpp::Expr made = spelled(local, expression.span);
     if (local.shared_cell && local.kind == LocalKind::variable)
         made = cpp::prefix("*", std::move(made));
-    // Copied into a message, the waiting end of a reply becomes a sending one; elsewhere it stays.
+    // Copying the receiving end of a reply makes a sending end. That is right for a message;
+    // elsewhere, `held()` preserves the receiving end.
     if (use.taken && body_.reply_receivers.contains(&local))
         return sends_ ? made : cpp::method(std::move(made), "held", {});
     bool const moves = use.taken && body_.owned.contains(&local) && !local.shared_cell &&
@@ -408,7 +410,7 @@ cpp::Expr Values::record(Expr& expression)
 {
     auto& made = as<Construct>(expression);
     auto const& fields = expression.type->structure->fields;
-    // Evaluated as they are written, given as they are declared.
+    // The fields are evaluated in source order and passed in declaration order.
     auto const order = written_order(made.fields, expression.span);
     std::vector<Operand> wanted;
     for (std::size_t const i : order)
@@ -428,7 +430,7 @@ cpp::Expr Values::map(Expr& expression)
     std::vector<Operand> wanted;
     for (Expr* entry : made.entries)
         wanted.push_back({entry, use_store});
-    // The constructor of an entry sees references, as that of a tuple does.
+    // The constructor of an entry takes references, so the operands count as unordered.
     auto parts = operands(wanted, OperandOrder::unspecified);
     std::vector<cpp::Expr> pairs;
     for (std::size_t i = 0; i + 1 < parts.size(); i += 2)

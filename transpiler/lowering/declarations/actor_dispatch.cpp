@@ -17,7 +17,7 @@ bool is_plain_binding(Pattern const* pattern)
     return pattern && pattern->kind == PatternKind::binding && !as<BindingPattern>(*pattern).inner;
 }
 
-/// A case of a protocol, and what the message of it is called.
+/// A case of a protocol, and the name of the C++ variable that holds the message.
 struct Subject {
     TypeRef protocol = nullptr;
     Case const& one;
@@ -62,7 +62,8 @@ private:
 
     static cpp::Stmt nothing_to_await() { return cpp::jump("return", cpp::construct("", {})); }
 
-    /// The switch over the cases of one protocol. Sets `falls` if some message gets past it.
+    /// Returns the switch over the cases of one protocol. Sets `falls` if a message may match no
+    /// arm.
     cpp::Stmt choose_case(TypeRef protocol_type, std::string const& message, bool& falls)
     {
         Variants const& protocol = *protocol_type->variants;
@@ -101,7 +102,8 @@ private:
         return choice;
     }
 
-    /// Several protocols: first which one, then which case of it.
+    /// Returns the switch for an actor with several protocols, with an inner switch for each of
+    /// them.
     cpp::Stmt choose_protocol(bool& falls)
     {
         cpp::Stmt choice = cpp::statement(cpp::StmtKind::switch_);
@@ -133,7 +135,7 @@ private:
         return shape;
     }
 
-    /// Messages that are plain numbers.
+    /// Dispatches messages that are plain values, such as numbers.
     Stmts choose_value()
     {
         std::string const& message = names_.message;
@@ -150,7 +152,7 @@ private:
         return body;
     }
 
-    /// The arms one case can go to, in order. True if one of them takes it in any event.
+    /// Tries the arms for one case in order. Returns true if one of them always matches.
     bool dispatch(Subject const& subject, std::vector<LoweredArm const*> const& matching,
                   Stmts& body)
     {
@@ -197,7 +199,7 @@ private:
         return found;
     }
 
-    /// All fields of the case have names in the only arm for it.
+    /// Returns whether the case has a single arm, and that arm binds every field to a name.
     static bool structured(Case const& one, std::vector<LoweredArm const*> const& matching)
     {
         Pattern const& pattern = *matching[0]->arm->pattern;
@@ -231,7 +233,7 @@ private:
         }
     }
 
-    /// `if (…) { return on_Case(…); }`; true if there is no condition.
+    /// Adds `if (…) { return on_Case(…); }`. Returns true if the arm needs no condition.
     bool add_arm_call(LoweredArm const& lowered, std::string const& message, Body& tester,
                       Bindings& bindings, Stmts& body)
     {
@@ -256,7 +258,7 @@ private:
                 bindings.locals.begin(), bindings.locals.end(),
                 [&](auto const& entry) { return entry.first->name == parameter->name; });
             cpp::Expr value = found->second;
-            // The rest of a list is cut out anew, and nothing to move from.
+            // The rest of a list pattern is a temporary, so it needs no `std::move`.
             bool const made =
                 value.kind == cpp::ExprKind::call && value.parts[0].kind == cpp::ExprKind::member;
             bool const keep = is_small(parameter->type) || whole || made;

@@ -1,4 +1,4 @@
-//! The body of an actor's `handle`: which arm a message goes to. Used by one thread.
+//! Generates the body of an actor's `handle`, which chooses the arm for a message.
 #pragma once
 
 #include "lowering/cpp_unit.hpp"
@@ -10,7 +10,7 @@
 
 namespace janus::lowering {
 
-/// One arm with the member function made of it.
+/// An arm and the member function that was generated for it.
 struct LoweredArm {
     semantics::Arm* arm = nullptr;
     std::string function;
@@ -21,8 +21,8 @@ struct LoweredArm {
 /// The names of the parameters of `handle`.
 struct HandlerNames {
     std::string message;
-    std::string acknowledgement; // empty: there is none
-    bool waits = false;          // `handle` is a coroutine
+    std::string acknowledgement; // empty if `handle` has no such parameter
+    bool waits = false;          // `handle` returns a task
 };
 
 std::vector<cpp::Stmt> dispatch_message(ModuleContext& module, semantics::Actor const& actor,

@@ -92,7 +92,7 @@ private:
         arms_.push_back(std::move(lowered));
     }
 
-    /// The head's parameter, in an arm that names it, if only in its guard.
+    /// Adds the whole message as a parameter, for an arm whose body or guard names it.
     void add_message(Local const& local, LocalUsage const& usage, Body& body, LocalNames& names,
                      cpp::Function& made)
     {
@@ -180,7 +180,7 @@ private:
         functions_.push_back(std::move(made));
     }
 
-    /// The body of `run`: receive, handle, again.
+    /// Generates the body of the loop in `run`, which receives and handles one message.
     void loop()
     {
         LocalNames names = names_around(module_, &actor_);
@@ -215,7 +215,7 @@ private:
         made_.loop = std::move(body);
     }
 
-    /// The body of a `receive` without arms says whether to go on.
+    /// Calls the body of a `receive` without arms, and stops the actor unless the result is 0.
     void stop_on_nonzero_result(cpp::Expr call, LocalNames& names, Stmts& body)
     {
         std::string const code = names.make("code");

@@ -1,4 +1,4 @@
-//! `run`, `handle` and the arms of an actor. Used by one thread.
+//! Generates `run`, `handle` and the arms of an actor.
 #pragma once
 
 #include "lowering/cpp_unit.hpp"

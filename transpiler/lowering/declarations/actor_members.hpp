@@ -1,4 +1,4 @@
-//! How the body of a function of an actor or supervisor reaches what that has. Used by one thread.
+//! Lets the body of a function of an actor or supervisor reach the members of its class.
 #pragma once
 
 #include "lowering/bodies/body.hpp"
@@ -14,7 +14,7 @@ inline void bind_members(ModuleContext const& module, semantics::Actor const& ac
         body.bind(state, cpp::name(module.names.member(state)));
 }
 
-/// A supervisor has no state, only its parameters.
+/// Binds the parameters of a supervisor, which has no state.
 inline void bind_members(ModuleContext const& module, semantics::Supervisor const& supervisor,
                          Body& body)
 {

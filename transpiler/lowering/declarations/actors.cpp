@@ -129,7 +129,8 @@ private:
         bind_members(module_, actor_, body);
         std::vector<cpp::Stmt> before;
         cpp::Expr value = body.lower_value(*field.initial, before);
-        // Members that run user code belong into the source file.
+        // An initialiser that runs user code becomes a function, so that it stays out of the
+        // header.
         if (before.empty() && effect_of(*field.initial) != Effect::any) {
             bool const zero = value.kind == cpp::ExprKind::construct && value.parts.empty() &&
                               value.text == member.type;
@@ -151,7 +152,7 @@ private:
     {
         cpp::Function made = lower_function(module_, function);
         made.name = module_.names.member(&function);
-        // The default method of a trait stands elsewhere, with its comments.
+        // The default method of a trait is written elsewhere, so it has no comments to take here.
         if (function.inherited)
             made.place = actor_.declaration.end;
         else
@@ -183,7 +184,8 @@ private:
         return made;
     }
 
-    /// `migrate` runs the step that begins at a revision and says where that led; 0: there is none.
+    /// Generates `migrate`, which runs the schema migration from a revision and returns the new
+    /// revision, or 0 if there is no such migration.
     void migrate()
     {
         cpp::Function chooser;
@@ -233,7 +235,8 @@ private:
         function.comments.insert(function.comments.begin(), comments.begin(), comments.end());
     }
 
-    /// `@mailbox(…)`: in the order of the members of janus::MailboxOptions.
+    /// Lowers `@mailbox(…)`. Designated initialisers must follow the order of
+    /// `janus::MailboxOptions`.
     void mailbox()
     {
         MailboxOptions const& options = actor_.options.mailbox;
@@ -249,7 +252,7 @@ private:
                 std::string(policies[static_cast<std::size_t>(*options.policy)]));
     }
 
-    /// The messages that only `@reentrant` arms take.
+    /// Lists the messages that only `@reentrant` arms handle.
     void reentrant()
     {
         for (TypeRef protocol : actor_.protocols) {
@@ -304,7 +307,7 @@ private:
         made_.persist = modes[static_cast<std::size_t>(actor_.options.persist)];
     }
 
-    /// A generic actor is a template; its functions then stand in the header.
+    /// Turns a generic actor into a template, whose functions are defined in the header.
     void make_generic()
     {
         std::vector<std::string> names;
@@ -324,7 +327,8 @@ private:
             }
     }
 
-    /// Definitions follow the source; `handle` stays in front of the arms.
+    /// Sorts the definitions into source order. The sort is stable, so `handle` stays before the
+    /// arms.
     void sort_by_place()
     {
         std::stable_sort(

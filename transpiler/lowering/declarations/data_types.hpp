@@ -1,5 +1,5 @@
-//! Structs, messages, unions, errors, enums and unique types of a module, each after those it
-//! contains. Used by one thread.
+//! Lowers the structs, messages, unions, errors, enums and unique types of a module. Each type
+//! comes after the types that it contains.
 #pragma once
 
 #include "lowering/cpp_unit.hpp"
@@ -11,7 +11,7 @@ namespace janus::lowering {
 void lower_data_types(ModuleContext& module, std::vector<semantics::Module const*> const& together,
                       source::SourceSet const& sources, cpp::Unit& unit);
 
-/// `= 0` and the like for a field without an initialiser of its own.
+/// Returns the initialiser, such as `0`, for a field without a default, if its C++ type needs one.
 std::optional<cpp::Expr> zero_value(semantics::TypeRef type);
 
 } // namespace janus::lowering

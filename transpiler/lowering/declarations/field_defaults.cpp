@@ -14,8 +14,9 @@ using namespace semantics;
 
 namespace {
 
-/// Whether C++ can read the value where the type stands: literals, and what is made of them. Only
-/// what the type holds by value is sure to be complete there.
+/// Returns whether the value can be written inside the type's definition, because it consists of
+/// literals. A struct qualifies only if it is `held` by value, because other types may be
+/// incomplete.
 bool is_self_contained(Expr const& value, bool held)
 {
     auto const all = [](std::span<Expr* const> parts, bool held_too) {
@@ -56,7 +57,7 @@ bool is_self_contained(Expr const& value, bool held)
     }
 }
 
-/// `Set.new()`.
+/// Returns whether the value is an empty collection such as `Set.new()`.
 bool is_new_collection(Expr const& value)
 {
     constexpr std::array<std::string_view, 6> collections{"List",  "HashMap",   "Set",
@@ -69,7 +70,7 @@ bool is_new_collection(Expr const& value)
            std::find(collections.begin(), collections.end(), made.name) != collections.end();
 }
 
-/// The value that the member's type begins with anyway.
+/// Returns whether the value equals a default-constructed member, and so needs no initialiser.
 bool is_empty(Expr const& value)
 {
     return value.kind == ExprKind::none || is_new_collection(value) ||
@@ -77,7 +78,8 @@ bool is_empty(Expr const& value)
            (value.kind == ExprKind::map && as<MapLiteral>(value).entries.empty());
 }
 
-/// Of a boxed field always, as what it holds may not be complete.
+/// Returns whether a function computes the default. A boxed field needs one, because its content
+/// may be an incomplete type.
 bool needs_function(Field const& field)
 {
     if (!field.initial || field.initial->kind == ExprKind::none)
@@ -93,7 +95,7 @@ std::string function_name(ModuleContext const& module, Field const& field, NameS
     return name;
 }
 
-/// `owner`: the type they stand in, as the function's definition names it.
+/// `owner` is the type that contains the fields, as the definition of a member function names it.
 template <class Fields>
 void add_functions(ModuleContext& module, Fields const& fields, std::string const& owner,
                    std::string const& head, std::vector<cpp::Function>& functions)
@@ -109,7 +111,7 @@ void add_functions(ModuleContext& module, Fields const& fields, std::string cons
         made.owner = owner;
         made.template_head = head;
         made.in_header = !head.empty();
-        made.declared = false; // the type does that
+        made.declared = false; // The type declares the function.
         made.name = function_name(module, field, siblings);
         made.result = field_type(module, field);
         LocalNames names = names_around(module);

@@ -1,7 +1,6 @@
-//! The default values of fields, as C++ has them. Each stands in the type, so that `T{}` is right
-//! wherever somebody makes one: variables, arrays, state, rows that were stored without the field.
-//! A value that names what is declared after the types is made by a function beside the field.
-//! Used by one thread.
+//! Lowers the default values of fields. Each default is a member initialiser, so that `T{}` is
+//! right everywhere: in variables, arrays, state, and rows that were stored without the field. A
+//! default that names something declared after the types is computed by a static member function.
 #pragma once
 
 #include "lowering/cpp_unit.hpp"
@@ -12,7 +11,7 @@
 
 namespace janus::lowering {
 
-/// The type of the member; of one that leads back to its own type a box.
+/// Returns the C++ type of a field. A recursive field is held in a `janus::Box`.
 std::string field_type(ModuleContext const& module, semantics::Field const& field);
 
 template <class Fields> NameSet field_names(ModuleContext const& module, Fields const& fields)
@@ -23,15 +22,15 @@ template <class Fields> NameSet field_names(ModuleContext const& module, Fields 
     return names;
 }
 
-/// Names that the class of an enum with payloads declares, which its cases see.
+/// Returns the names that the class of an enum with payloads declares, which its cases can see.
 NameSet names_of_cases(semantics::Variants const& variants);
 
-/// Sets what the member begins with, if the field has a default; `siblings` are the names of all
-/// fields there.
+/// Sets the initialiser of the member if the field has a default. `siblings` are the names of all
+/// fields of the type.
 void lower_default(ModuleContext& module, semantics::Field const& field, NameSet const& siblings,
                    cpp::Field& made);
 
-/// The functions that the defaults of a type of this module need, in the order of the fields.
+/// Returns the functions that compute the defaults of a type, in the order of the fields.
 std::vector<cpp::Function> default_functions(ModuleContext& module,
                                              semantics::Struct const& declared);
 std::vector<cpp::Function> default_functions(ModuleContext& module,

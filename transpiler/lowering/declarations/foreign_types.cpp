@@ -100,7 +100,7 @@ private:
         }
         if (type->kind == TypeKind::variants && !type->variants->builtin)
             entity(*type->variants, by_value || type->variants->payload_free);
-        // Neither can be declared without being defined.
+        // Unique types and traits cannot be forward-declared.
         if (type->kind == TypeKind::unique)
             hold(names_.module_of_unique(type));
         if (type->kind == TypeKind::dyn && type->trait)
@@ -139,7 +139,7 @@ private:
         for (Local const* parameter : function.parameters)
             type(parameter->type, false);
         type(function.result, false);
-        // The body of a template stands in the header.
+        // The body of a template appears in the header.
         if (!type_parameters(function).empty() && function.body) {
             bool const before = std::exchange(is_template_, true);
             Expr* body = function.body;
@@ -153,7 +153,7 @@ private:
     {
         for (Field const& field : all) {
             type(field.type, true);
-            // Functions that make the defaults of a template stand in the header.
+            // The functions that compute the defaults of a template appear in the header.
             if (Expr* initial = generics.empty() ? nullptr : field.initial)
                 visit(initial);
         }
@@ -215,7 +215,7 @@ private:
             Pattern* pattern = arm.pattern;
             Visitor::visit(pattern);
         }
-        // The bodies of a template stand in the header.
+        // The bodies of a template appear in the header.
         if (!actor.generics.empty())
             bodies(actor);
     }
@@ -267,12 +267,12 @@ void declare(Entity const& entity, EntityNames const& names, std::vector<std::st
     }
 }
 
-/// The includes of one header, without modules that include it themselves.
+/// Computes which headers need each other.
 class Headers {
 public:
     Headers(Program const& program, EntityNames const& names) : program_(program), names_(names) {}
 
-    /// The modules whose types this header holds by value.
+    /// Returns the modules whose types the header of `module` holds by value.
     std::set<Module const*> const& held(Module const* module)
     {
         auto const [entry, added] = held_.try_emplace(module);
@@ -284,7 +284,7 @@ public:
         return entry->second;
     }
 
-    /// The modules whose headers would need each other, this one among them.
+    /// Returns `module` and all modules whose headers would include each other with it.
     std::vector<Module const*> together(Module const& module)
     {
         std::set<Module const*> const from = all_held(&module);
@@ -331,7 +331,7 @@ std::set<Module const*> add_includes(Module const& module, Headers& headers, For
         if (other == &module || (!leads && other == together.front()))
             continue;
         bool const returns = cyclic.contains(other);
-        // The first of those together needs what any of them does.
+        // The first module defines the types of all, so it needs the includes of all.
         bool wanted = false;
         for (Module const* user : together) {
             bool const direct =

@@ -1,7 +1,7 @@
-//! The headers that a module's header needs. An import without a way back is simply included;
-//! sibling modules may use each other, so of those a header declares the types it only refers to
-//! and includes only what it holds by value. Where headers would include each other for that, the
-//! first of them has the types of all. Pure.
+//! Finds the headers that a module's header needs. An import that is not part of a cycle is simply
+//! included. For modules that import each other, a header forward-declares the types that it only
+//! refers to, and includes the headers of the types that it holds by value. If headers would still
+//! include each other, the first of them defines the types of all.
 #pragma once
 
 #include "lowering/cpp_unit.hpp"
@@ -15,11 +15,11 @@ namespace janus::lowering {
 
 struct ForeignNeeds {
     std::vector<std::string> header_includes; // module paths, in the order of the imports
-    std::vector<std::string> source_includes; // everything that can be reached
+    std::vector<std::string> source_includes; // all modules that the imports reach
     std::vector<std::string> late_includes; // between the declarations and the bodies of templates
     bool is_included_by_first = false; // the first header of `together` may include this one late
     std::vector<std::string> declarations; // "namespace chat { struct ChatMsg; }"
-    /// The modules whose types stand in one header, in the order of the program; mostly one.
+    /// The modules whose types share one header, in program order. Usually this is a single module.
     std::vector<semantics::Module const*> together;
 };
 

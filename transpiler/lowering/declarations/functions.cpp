@@ -74,7 +74,7 @@ std::string parameter_type(ModuleContext const& module, Function const& function
     if (is_changed_in_place(function, parameter))
         return module.spell(parameter.type) + "&";
     bool const by_value = function.kind == FunctionKind::actor_method || function.suspends;
-    // A write into an element of its own parameter stays in the function.
+    // A parameter that the function writes to is a copy, so that the caller does not see the write.
     bool const copies =
         !parameter.self && (by_value || parameter.assigned || parameter.shared_cell);
     return copies ? module.spell(parameter.type) : module.spell_parameter(parameter.type);

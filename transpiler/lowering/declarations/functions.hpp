@@ -1,4 +1,4 @@
-//! Functions, methods and module-level values as C++. Used by one thread.
+//! Lowers functions, methods and module-level variables.
 #pragma once
 
 #include "lowering/bodies/body.hpp"
@@ -7,21 +7,21 @@
 
 namespace janus::lowering {
 
-/// The names a body of this module must keep away from; those of `actor`'s members too.
+/// Returns the names for a new body, in which those of the module and of `owner` are taken.
 LocalNames names_around(ModuleContext const& module, semantics::Entity const* owner = nullptr);
 
-/// "template <class T, class U>", or nothing.
+/// Returns "template <class T, class U>", or an empty string if there are no parameters.
 std::string template_head(std::vector<std::string> const& parameters);
 void make_generic(cpp::DataType& made, std::vector<semantics::TypeParameter> const& generics);
-/// The return type of a function in C++: a task if it suspends.
+/// Returns the C++ result type of a function, which is a task if the function suspends.
 std::string result_type(ModuleContext const& module, semantics::Function const& function);
-/// The type parameters a function depends on, its owner's included.
+/// Returns the type parameters of the function's owner, followed by its own.
 std::vector<std::string> type_parameters(semantics::Function const& function);
 
-/// Free functions, methods (with `self` in front) and functions of an actor.
+/// Lowers a free function, a function of an actor, or a method, whose first parameter is `self`.
 cpp::Function lower_function(ModuleContext& module, semantics::Function& function);
 
-/// The C++ type of a parameter, as `lower_function` declares it.
+/// Returns the C++ type of a parameter, as `lower_function` declares it.
 std::string parameter_type(ModuleContext const& module, semantics::Function const& function,
                            semantics::Local const& parameter);
 
@@ -30,7 +30,8 @@ std::string parameter_type(ModuleContext const& module, semantics::Function cons
 std::vector<cpp::Function> lower_c_function(ModuleContext& module,
                                             semantics::Function const& function);
 
-/// `inline` in the header; an initialiser that needs statements becomes a function of the source.
+/// Adds an `inline` variable to the header. An initialiser that runs code becomes a function in the
+/// source file.
 void lower_global(ModuleContext& module, semantics::Global& global, cpp::Unit& unit);
 
 } // namespace janus::lowering

@@ -1,4 +1,4 @@
-//! Supervisors as classes that say what their children are. Used by one thread.
+//! Lowers supervisors to classes that list their children.
 #pragma once
 
 #include "lowering/cpp_unit.hpp"

@@ -1,5 +1,5 @@
-//! A trait as C++: the abstract class behind `&dyn Trait`, with one virtual function for every
-//! method that can be called so. Any thread, one module at a time.
+//! Lowers a trait to the abstract class behind `&dyn Trait`. The class has a virtual function for
+//! each method that can be called dynamically.
 #pragma once
 
 #include "lowering/cpp_unit.hpp"

@@ -50,8 +50,8 @@ private:
         bool late = false;
         for (Part const& part : parts(*entry)) {
             visit(part.type, part.by_value, *entry);
-            // Looking for a comparison of a box makes C++ ask, too early, whether the type around
-            // it has a default value.
+            // Looking up `==` for a box makes C++ ask too early whether the enclosing type is
+            // default-constructible.
             late = late || !part.by_value || needs_incomplete_type(part.type, *entry);
         }
         placed_.insert(entry);
@@ -82,7 +82,7 @@ private:
         Declaration const* entry = find(type);
         if (entry && !placed_.contains(entry)) {
             std::set<Declaration const*> seen;
-            // Around a cycle, a container or a box makes do with the name.
+            // Inside a cycle, a forward declaration is enough for a container or a box.
             bool const name_suffices =
                 started_.contains(entry) || (!by_value && leads_to(*entry, owner, seen));
             if (!name_suffices)
@@ -122,8 +122,9 @@ private:
                            [&](TypeRef argument) { return leads_to(argument, to, seen); });
     }
 
-    /// To compare a container, C++ looks into the types of its elements: `tuple<A, B>` needs A
-    /// and B then, A alone does not. A case is compared before its own type is complete.
+    /// Returns whether comparing the type needs a type that is still incomplete. To compare a
+    /// `tuple<A, B>`, C++ needs A and B to be complete. The `==` of a case is declared before its
+    /// own sum type is complete.
     bool needs_incomplete_type(TypeRef type, Declaration const& owner) const
     {
         bool const looked_into = !is_container(type) && !type->arguments.empty();

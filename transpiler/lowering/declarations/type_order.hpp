@@ -1,5 +1,5 @@
-//! The order in which C++ can see the types of one module, or of some together: each after the
-//! types it holds by value, and after a forward declaration of those it only refers to. Pure.
+//! Orders types for C++. Each type comes after the types that it holds by value, and after forward
+//! declarations of the types that it only refers to.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -10,9 +10,9 @@ namespace janus::lowering {
 
 struct OrderedType {
     semantics::Declaration const* declaration = nullptr;
-    semantics::Module const* module = nullptr; // that declares it
+    semantics::Module const* module = nullptr; // the module that declares the type
     bool forward = false;
-    /// Where it stands, C++ cannot yet see all that a comparison of its fields needs.
+    /// At this position, a type that is needed to compare the fields is still incomplete.
     bool defers_equality = false;
 };
 

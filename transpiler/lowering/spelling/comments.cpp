@@ -8,7 +8,7 @@ using Form = ast::Comment::Form;
 
 namespace {
 
-/// Comments are in the order of the text.
+/// Returns the index of the first comment at or after `from`. The comments are sorted by position.
 std::size_t first_from(std::vector<ast::Comment> const& all, std::uint32_t from)
 {
     auto const first = std::lower_bound(
@@ -68,7 +68,7 @@ std::vector<std::string> Comments::take(std::uint32_t from, std::uint32_t to)
     return lines;
 }
 
-/// Nothing but white space, and an empty line in it.
+/// Returns whether the range holds only white space and contains an empty line.
 bool Comments::is_empty_line(std::uint32_t from, std::uint32_t to) const
 {
     std::string_view const between = file_->text().substr(from, to - from);
@@ -84,7 +84,7 @@ std::string Comments::take_trailing(std::uint32_t end)
     for (std::size_t i = first_from(all, end); i < all.size(); ++i) {
         ast::Comment const& comment = all[i];
         std::string_view const between = file_->text().substr(end, comment.span.begin - end);
-        // Behind a closing bracket or `end` it is about what is around.
+        // A comment after a closing bracket or `end` belongs to the enclosing construct.
         if (between.find_first_not_of(" \t;,") != std::string_view::npos)
             return {};
         if (comment.own_line || taken_[i])

@@ -1,5 +1,5 @@
-//! The comments of one source file, handed out by position: each is printed once, at the place it
-//! had. `#` becomes `//`. Used by one thread.
+//! Hands out the comments of one source file by position, so that each is printed once, beside the
+//! code that it belongs to. `#` becomes `//`. Used by one thread.
 #pragma once
 
 #include "source/source_file.hpp"
@@ -15,17 +15,18 @@ class Comments {
 public:
     Comments(ast::Module const* module, source::SourceFile const* file);
 
-    /// Ordinary comments that begin in [from, to), as `// …` lines.
+    /// Returns the ordinary comments that begin in [from, to) and are not yet taken, as `// …`
+    /// lines.
     std::vector<std::string> take(std::uint32_t from, std::uint32_t to);
-    /// The one behind the code that ends at `end`, on its line; empty if there is none.
+    /// Returns the comment after the code that ends at `end`, on the same line, or an empty string.
     std::string take_trailing(std::uint32_t end);
-    /// The `///` block directly before a declaration. May be asked for more than once.
+    /// Returns the `///` comments that begin in [from, to). They may be requested more than once.
     std::vector<std::string> doc(std::uint32_t from, std::uint32_t to) const;
-    /// Where the code before `at` ends: the start of the comments that belong to what follows.
+    /// Returns the start of the comments directly before `at`, or `at` if there are none.
     std::uint32_t gap_before(std::uint32_t at) const;
-    /// Source text on one line.
+    /// Returns a piece of the source text, joined into one line.
     std::string text(source::Span span) const;
-    /// `//!` comments.
+    /// Returns the `//!` comments.
     std::vector<std::string> module_doc() const;
 
 private:

@@ -49,7 +49,8 @@ void EntityNames::add_type(Module const& module, Entity const& entity)
 {
     Space& space = spaces_[&module];
     std::string name = spell_name(entity.name);
-    // Of another namespace, or what traits and types with fields have inside.
+    // Avoid the other types of the module, and the members `Of` and `serialize` of generated
+    // classes.
     while (space.types.contains(name) || name == "Of" || name == "serialize")
         name += "_";
     space.types.insert(name);
@@ -59,13 +60,13 @@ void EntityNames::add_type(Module const& module, Entity const& entity)
 
 namespace {
 
-/// A version for functions that wait stands beside the declared one.
+/// Returns the preferred name. The waiting variant of a function gets a suffix, because both exist.
 std::string wanted_name(Function const& function)
 {
     return std::string(function.name) + (function.variant_of ? "_waiting" : "");
 }
 
-/// The type as C++ tells overloads apart: type parameters have no names there.
+/// Returns a key for the type as C++ distinguishes overloads, where type parameters have no names.
 std::string shape(TypeRef type)
 {
     if (type->kind == TypeKind::parameter)
@@ -102,7 +103,7 @@ void EntityNames::add_function(Module const& module, Function const& function)
     if (name == spell_name("main") && function.name != "main")
         name += "_";
     Space& space = spaces_[&module];
-    // A trait's function has the name of its implementations, of which there are many.
+    // A method of a trait may share its name with its implementations.
     bool const of_trait = function.owner && function.owner->kind == TypeKind::parameter &&
                           function.owner->name == "Self";
     while (space.types.contains(name) || (!of_trait && space.functions.contains(name + parameters)))
@@ -126,7 +127,7 @@ template <class Fields> void EntityNames::add_fields(Fields const& fields, std::
 {
     for (Field const& field : fields) {
         std::string const plain = field_name(field);
-        if (plain != owner && plain != "archive") // what `serialize` calls its parameter
+        if (plain != owner && plain != "archive") // the parameter of `serialize`
             continue;
         std::string name = plain + (plain.ends_with('_') ? "2" : "_");
         while (std::any_of(fields.begin(), fields.end(),
@@ -142,7 +143,7 @@ void EntityNames::add_actor(Actor const& actor)
     taken = {"run",     "handle",      "serialize",     "on_start",   "on_stop",    "on_crash",
              "on_down", "on_activate", "on_deactivate", "on_migrate", "on_reminder"};
     taken.insert(simple(&actor));
-    avoided_ = {"archive"}; // what `serialize` calls its parameter
+    avoided_ = {"archive"}; // the parameter of `serialize`
     for (TypeRef const protocol : actor.protocols)
         avoided_.insert(spell_name(protocol->variants->name));
     if (!actor.migrations.empty())

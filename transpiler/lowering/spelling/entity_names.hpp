@@ -1,6 +1,6 @@
-//! The C++ names of everything a program declares: chosen once, so that each module's code spells
-//! the others' names as they spell them themselves. Depends on the declarations alone, never on who
-//! uses them. Immutable after construction; any thread.
+//! Chooses the C++ names of everything that a program declares, once, so that all modules agree on
+//! them. The names depend only on the declarations and not on their uses. An `EntityNames` is
+//! immutable after construction and may be used from any thread.
 #pragma once
 
 #include "lowering/spelling/names.hpp"
@@ -15,24 +15,24 @@ class EntityNames {
 public:
     explicit EntityNames(semantics::Program const& program);
 
-    /// Without namespace.
+    /// Returns the name without its namespace.
     std::string const& simple(semantics::Entity const* entity) const;
-    /// A member of an actor class: one of its functions, or a state field or parameter.
+    /// Returns the member name of an actor's function, state field or parameter.
     std::string const& member(semantics::Function const* function) const;
     std::string const& member(semantics::Local const* local) const;
-    /// The member that holds a grain's cache.
+    /// Returns the name of the member that holds a grain's cache.
     std::string const& cache(semantics::Actor const* actor) const;
-    /// All names the members of the class of an actor or supervisor have, hooks included.
+    /// Returns all member names of the class of an actor or supervisor, including the hooks.
     NameSet const& members(semantics::Entity const* owner) const;
-    /// A field that must not be called as its type is; empty: its name is the usual one.
+    /// Returns the new name of a field whose usual name would clash, and otherwise an empty string.
     std::string renamed(semantics::Field const& field) const;
-    /// Another function of its module has the same C++ name.
+    /// Returns whether another function of the same module has the same C++ name.
     bool is_overloaded(semantics::Function const* function) const;
     std::string const& simple_unique(semantics::TypeRef unique) const;
     semantics::Module const* module_of_unique(semantics::TypeRef unique) const;
-    /// "chat::room"
+    /// Returns the module's namespace, such as "chat::room".
     std::string const& name_space(semantics::Module const* module) const;
-    /// Every name a module's namespace declares.
+    /// Returns every name that the module's namespace declares.
     NameSet const& declared(semantics::Module const* module) const;
 
 private:
@@ -43,7 +43,7 @@ private:
     template <class Fields> void add_fields(Fields const& fields, std::string const& owner);
     void add_actor(semantics::Actor const& actor);
     void add_supervisor(semantics::Supervisor const& supervisor);
-    /// A name for a member that no other member of its class has.
+    /// Reserves and returns a member name that no other member of the class has.
     std::string choose_member(semantics::Entity const& owner, std::string_view wanted);
 
     struct Unique {
@@ -63,7 +63,7 @@ private:
     std::unordered_map<semantics::Entity const*, std::string> names_;
     std::unordered_map<semantics::Local const*, std::string> locals_;
     std::unordered_map<semantics::Field const*, std::string> fields_;
-    NameSet avoided_; // by the members of the actor being named
+    NameSet avoided_; // names that members of the current actor must not have
     std::unordered_map<semantics::Actor const*, std::string> caches_;
     std::unordered_map<semantics::Entity const*, NameSet> members_;
     std::unordered_map<std::uint64_t, Unique> uniques_;

@@ -140,7 +140,8 @@ constexpr auto sorted_names = [] {
     return names;
 }();
 
-/// Most names of a program are in no list, which their length, first and last character tell.
+/// A sorted list with a filter in front. The length and the first and last character are enough to
+/// reject most names of a program.
 class SortedNames {
 public:
     explicit SortedNames(std::span<std::string_view const> names) : names_(names)
@@ -184,7 +185,7 @@ bool is_reserved(std::string_view name)
     return leading || name.find("__") != std::string_view::npos;
 }
 
-/// Macros of the C headers that generated code sees look like INT8_MAX.
+/// Returns whether a C header that generated code includes defines this macro, such as INT8_MAX.
 bool is_c_macro(std::string_view name)
 {
     static SortedNames const names{c_macro_names()};
@@ -223,7 +224,7 @@ std::string spell_name(std::string_view name)
 
 std::string spell_namespace(std::string_view module_path)
 {
-    // Specialisations inside of `janus` would see these instead of the module's.
+    // In a specialisation of a template of `janus`, these names would hide the module's namespace.
     constexpr std::array<std::string_view, 11> runtime{
         "actor_traits", "cluster",   "detail",      "grain_table", "log",     "make_unsigned",
         "reply_field",  "type_info", "unsigned_of", "waiting",     "wrapping"};

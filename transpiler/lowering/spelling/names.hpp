@@ -1,5 +1,5 @@
-//! The one table that spells C++ names. A Janus name keeps its spelling unless C++ or the runtime
-//! owns it; then it gets `_` appended, and names C++ reserves get `u_` in front. Pure; any thread.
+//! Spells Janus names in C++. A name keeps its spelling unless C++ or the runtime uses it, in which
+//! case `_` is appended. Names that C++ reserves get the prefix `u_`.
 #pragma once
 
 #include <cstddef>
@@ -13,51 +13,52 @@ namespace janus::lowering {
 
 using NameSet = std::unordered_set<std::string>;
 
-/// A declaration, field, parameter or local.
+/// Returns the C++ name for a declaration, field, parameter or local.
 std::string spell_name(std::string_view name);
 
-/// The namespace of a module path such as "chat/room": "chat::room".
+/// Returns the namespace of a module path. For example, "chat/room" gives "chat::room".
 std::string spell_namespace(std::string_view module_path);
 
-/// A name to call a thing of this type by, as a prefix: "Task[Order]" gives "task".
+/// Returns a variable name for a type name. For example, "Task[Order]" gives "task".
 std::string snake_case(std::string_view name);
 
 /// Returns a name for a temporary that belongs to `owner`, a function or a message case. For
 /// example, "http.get" and "task" give "get_task". Returns `role` alone if `owner` has no name.
 std::string temporary_name(std::string_view owner, std::string_view role);
 
-/// The names in use inside one function, in nested scopes. A name taken by an enclosing scope comes
-/// out as `name_2`, `name_3`; those of a closed scope are free again.
+/// Tracks the names in use inside one function, in nested scopes. A name that an enclosing scope
+/// has taken becomes `name_2`, `name_3` and so on. Closing a scope frees its names.
 class LocalNames {
 public:
     LocalNames() { scopes_.push_back(0); }
 
-    /// The names of the class or module around the function are taken. They outlive this.
+    /// Marks the names of the enclosing class or module as taken. `names` must outlive this object.
     void around(NameSet const& names) { around_.push_back(&names); }
     void open() { scopes_.push_back(taken_.size()); }
     void close();
-    /// A free spelling of a user's name, now taken.
+    /// Reserves and returns a free spelling of a name from the program.
     std::string take(std::string_view name);
-    /// A free spelling of a name the compiler makes up.
+    /// Reserves and returns a free spelling of a generated name.
     std::string make(std::string_view hint) { return take(hint); }
-    /// The same for what is declared in front of scopes that were closed already.
+    /// Works like `make`, for a variable that is declared before code that is already lowered. It
+    /// also avoids the names of the closed scopes in that code, which would shadow the variable.
     std::string make_for_outer_scope(std::string_view hint);
     bool is_taken(std::string const& name) const;
 
 private:
-    /// Of one spelling.
+    /// The state of one spelling.
     struct Use {
         bool open = false;      // taken by a scope that is not closed
-        std::size_t latest = 0; // when it was taken for the last time
+        std::size_t latest = 0; // the index of its last entry in `taken_`
     };
 
-    /// A spelling that is free now and that nothing took from then on.
+    /// Reserves a spelling that is free now and has not been taken since `taken_[first]`.
     std::string take_unless_taken_since(std::size_t first, std::string_view name);
 
     std::vector<NameSet const*> around_;
     std::unordered_map<std::string, Use> uses_;
-    std::vector<Use*> taken_;         // one after another
-    std::vector<std::size_t> scopes_; // the open ones: how many were taken before
+    std::vector<Use*> taken_;         // in the order in which they were taken
+    std::vector<std::size_t> scopes_; // for each open scope, the size of `taken_` when it began
 };
 
 } // namespace janus::lowering

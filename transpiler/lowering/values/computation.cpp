@@ -24,7 +24,7 @@ bool is_builtin(TypeRef type, std::initializer_list<std::string_view> names)
            is_among(type->structure->name, names);
 }
 
-/// No function of the program compares or hashes it.
+/// Returns whether values of the type are compared and hashed without calling the program.
 bool is_basic(TypeRef type)
 {
     return type->kind < TypeKind::void_ || is_builtin(type, {"String", "Bytes"});
@@ -51,7 +51,7 @@ bool is_constant_time_library_call(Call const& call)
                      "push_back", "pop_front", "is_some", "is_none", "unwrap"});
 }
 
-/// The node itself, apart from its children.
+/// Returns whether the node only computes, without looking at its children.
 bool computes(Expr const& node)
 {
     switch (node.kind) {
@@ -186,7 +186,7 @@ private:
     void write(Expr const& place)
     {
         for (Expr const* part = &place; part; part = around(*part))
-            require(part->type->kind != TypeKind::slice); // of whose list is not known
+            require(part->type->kind != TypeKind::slice); // the viewed list is unknown
         Local const* root = changed_local(place);
         require(root != nullptr);
         found_.variables[root].is_written = true;
@@ -198,7 +198,7 @@ private:
         bool const of_list = !function.module && function.owner && !function.is_static &&
                              is_list(call.arguments[0]->type);
         if (of_list && function.name == "len")
-            return use(*call.arguments[0], 2); // neither changes nor shares it
+            return use(*call.arguments[0], 2); // `len` neither changes nor shares the list.
         if (of_list && is_among(function.name, {"enumerate", "zip", "reversed", "sum"}) &&
             !is_iterator(call.arguments.back()->type))
             found_.is_constant_time = false;

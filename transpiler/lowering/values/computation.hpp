@@ -1,5 +1,5 @@
-//! Code that only computes: it does not wait, send or print, and nothing runs in it that cannot be
-//! seen here. Such code may be rearranged. Conservative. Pure; any thread.
+//! Recognises code that only computes: it does not wait, send or print, and it calls no code that
+//! this analysis cannot see. Such code may be rearranged. The analysis is conservative.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -14,20 +14,20 @@ namespace janus::lowering {
 struct Computation {
     struct Variable {
         bool is_written = false;
-        int depth = 2; // each use has at least so many indices, as `xs[i][j]` has two
+        int depth = 2; // the minimum number of indices in any use; `xs[i][j]` has two
     };
-    /// Those from outside, of the functions it calls too.
+    /// The variables that are declared outside of the code, including those that its callees use.
     std::map<semantics::Local const*, Variable> variables;
-    /// Its own `xs[i]` and `xs[i][j]` of lists in variables, as they are written.
+    /// The accesses `xs[i]` and `xs[i][j]` to lists in the code itself, in source order.
     std::vector<semantics::Index const*> elements;
-    bool is_constant_time = true; // takes constant time
-    bool leaves = false;          // returns, or jumps to a loop around it
+    bool is_constant_time = true;
+    bool leaves = false; // the code returns, or jumps to an enclosing loop
 };
 
-/// One round of the loop; none if that does more than compute.
+/// Describes one iteration of the loop. Returns nothing if the iteration does more than compute.
 std::optional<Computation> analyse_iteration(semantics::Stmt& loop);
 
-/// It only computes, and changes nothing but its own variables. It may panic.
+/// Returns whether the function only computes and changes only its own variables. It may panic.
 bool is_pure(semantics::Function const& function);
 
 bool is_list(semantics::TypeRef type);

@@ -37,7 +37,7 @@ Effect of_local(Local const& local)
     return changes ? Effect::reads : Effect::none;
 }
 
-/// Types with reference semantics: a change is seen through every copy.
+/// Returns whether the type has reference semantics, so that every copy sees a change.
 bool is_handle(TypeRef type)
 {
     constexpr std::array<std::string_view, 11> names{

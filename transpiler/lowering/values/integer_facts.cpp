@@ -13,10 +13,10 @@ using namespace semantics;
 
 namespace {
 
-/// Literals beyond this are not looked at, so that sums of them stay small.
+/// Larger literals are ignored, so that sums of literals stay small.
 constexpr std::int64_t max_literal = (std::int64_t{1} << 31) - 2;
 
-/// A number that never changes, of a type C++ does not compute in a wider one.
+/// Returns the local if the expression names an immutable integer that C++ does not promote.
 Local const* constant(Expr const& expression)
 {
     if (expression.kind != ExprKind::local)
@@ -122,7 +122,7 @@ private:
             others_.insert(local);
     }
 
-    std::set<Local const*> begun_;
+    std::set<Local const*> begun_;  // variables that change in any other way
     std::set<Local const*> others_; // that something else happens to
 };
 
@@ -204,7 +204,7 @@ void IntegerFacts::learn(Stmt const& statement)
             learn(*choice.condition, false);
     }
 }
-
+/// Records each `n * n` in the parts of the expression that are always evaluated.
 /// `n * n` in what is evaluated in any case.
 void IntegerFacts::learn_products(Expr const& expression)
 {
@@ -254,7 +254,7 @@ bool IntegerFacts::counts_below(Expr const& number, Local const* bound) const
                return fact.local == local && fact.below == bound;
            });
 }
-
+/// Returns whether this is `x * n` or `n * x`, where 0 <= x < n and `n * n` fits. Sets `side` to n.
 /// `x * n` (or `n * x`) where 0 <= x < n and `n * n` fits; then `side` is n.
 bool IntegerFacts::is_product(Expr const& expression, Local const*& side) const
 {

@@ -1,8 +1,7 @@
-//! Facts about integers that never change: from the ranges they count over, the tests around them
-//! and the products already computed. And about counters: variables of 64 bits that begin small and
-//! are only ever increased by one, so that no program lives to see them overflow. Arithmetic it
-//! proves exact needs no check at run time. Facts hold from where they are learned to the end of
-//! the block. A plain value; any thread.
+//! Proves that integer arithmetic cannot overflow, so that it needs no check at run time. Facts
+//! about immutable integers come from loop ranges, enclosing conditions and products that were
+//! already computed, and hold until the end of the block. A counter is a 64-bit variable that
+//! starts small and only grows by one, so no program runs long enough to overflow it.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -20,26 +19,26 @@ public:
     Mark mark() const { return facts_.size(); }
     void forget(Mark mark) { facts_.resize(mark); }
 
-    /// The counters of a body.
+    /// Finds the counters of a body.
     void learn_counters(semantics::Expr& body);
-    /// `condition` is true (or false) from here on.
+    /// Records that `condition` has the value `holds` from here on.
     void learn(semantics::Expr const& condition, bool holds);
-    /// The statement has been executed.
+    /// Records that the statement has been executed.
     void learn(semantics::Stmt const& statement);
-    /// The variable of a loop over this range.
+    /// Records that `counter` is the variable of a loop over this range.
     void learn(semantics::Local const& counter, semantics::RangeValue const& range);
 
-    /// Whether `+`, `-` or `*` of these operands cannot overflow.
+    /// Returns whether this `+`, `-` or `*` cannot overflow.
     bool exact(semantics::Binary const& operation) const;
-    /// Whether this is `+= 1` of a counter.
+    /// Returns whether the assignment is `+= 1` on a counter.
     bool counts(semantics::Assign const& assignment) const;
 
 private:
     struct Fact {
         semantics::Local const* local = nullptr;
-        std::optional<std::int64_t> low;         // at least this
-        semantics::Local const* below = nullptr; // less than this one
-        bool not_largest = false;                // less than something
+        std::optional<std::int64_t> low;         // the local is at least this value
+        semantics::Local const* below = nullptr; // the local is less than this other local
+        bool not_largest = false;                // the local is below the maximum of its type
         bool square = false;                     // its square fits the type
     };
     void learn_order(semantics::Binary const& test, bool holds);

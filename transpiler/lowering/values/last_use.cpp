@@ -17,7 +17,7 @@ using namespace semantics;
 
 constexpr std::size_t nothing = SIZE_MAX;
 
-/// Something around a use, and the index of what is around that.
+/// A statement or branch that encloses a use. `outer` is the index of the next enclosing one.
 struct Around {
     std::size_t outer = nothing;
     int branching = 0;
@@ -28,9 +28,9 @@ struct Around {
 struct LocalUse {
     Local const* local = nullptr;
     Expr const* expression = nullptr;
-    std::size_t branch = nothing;    // the alternative it is in
-    std::size_t statement = nothing; // the innermost one around it
-    int loops = 0;                   // how many are around it
+    std::size_t branch = nothing;    // the innermost enclosing branch
+    std::size_t statement = nothing; // the innermost enclosing statement
+    int loops = 0;                   // the number of enclosing loops
 };
 
 class LastUseCollector final : public Visitor {
@@ -101,7 +101,7 @@ public:
     }
 
 private:
-    /// Returns what was the innermost statement.
+    /// Begins a statement and returns the index of the enclosing statement.
     std::size_t open_statement()
     {
         statements_.push_back({statement_});
@@ -160,7 +160,7 @@ private:
         statement_ = outer;
     }
 
-    /// In different alternatives of one branching.
+    /// Returns whether the uses are in different branches of the same `if` or `match`.
     bool exclusive(LocalUse const& a, LocalUse const& b) const
     {
         for (std::size_t i = a.branch; i != nothing; i = branches_[i].outer)
@@ -173,7 +173,7 @@ private:
 
     bool is_around(std::size_t outer, std::size_t inner) const
     {
-        // A construct is counted before its parts.
+        // An enclosing statement has a smaller index than the statements inside it.
         while (inner != nothing && inner > outer)
             inner = statements_[inner].outer;
         return inner == outer;
@@ -184,7 +184,7 @@ private:
         return is_around(a.statement, b.statement) || is_around(b.statement, a.statement);
     }
 
-    /// The last of the uses of one local.
+    /// Appends the last uses among `uses`, which all belong to one local.
     void add_last(std::span<LocalUse const> uses, std::vector<Expr const*>& found) const
     {
         auto const declared = loops_at_.find(uses[0].local);
@@ -214,7 +214,7 @@ private:
     std::vector<Around> branches_;
     std::vector<Around> statements_;
     std::vector<LocalUse> uses_;
-    std::unordered_map<Local const*, int> loops_at_; // of those bound in a loop
+    std::unordered_map<Local const*, int> loops_at_; // the loop depth of locals declared in a loop
     std::unordered_set<Local const*> pinned_;
 };
 

@@ -34,7 +34,7 @@ std::string digits_of(Integer const& literal)
     bool const fits = literal.high == 0 || (!literal.huge && literal.high == ~std::uint64_t{0} &&
                                             (literal.low >> 63) != 0);
     if (!fits) {
-        // 128 bits have no literals.
+        // C++ has no 128-bit literals.
         bool const is_signed = is_signed_integer(literal.type) || (negative && !literal.huge);
         std::string const type = is_signed ? "janus::i128" : "janus::u128";
         return "static_cast<" + type + ">((janus::u128{" + hex(literal.high) + "} << 64) | " +

@@ -1,4 +1,4 @@
-//! Literals as C++ spells them. Pure; any thread.
+//! Spells literals in C++.
 #pragma once
 
 #include "lowering/cpp_expression.hpp"
@@ -8,13 +8,13 @@
 
 namespace janus::lowering {
 
-/// `typed`: the expression itself must have the type; otherwise the place it stands in gives it.
+/// If `typed`, the expression has the exact C++ type. Otherwise, its context must convert it.
 cpp::Expr integer_literal(ModuleContext const& module, semantics::Integer const& literal,
                           bool typed);
 cpp::Expr floating_literal(double value, semantics::TypeRef type);
 cpp::Expr text_literal(std::string_view text, bool bytes, bool typed);
 
-/// "…" with escapes.
+/// Returns the text as a C++ string literal, with quotes and escapes.
 std::string quoted(std::string_view text);
 
 } // namespace janus::lowering

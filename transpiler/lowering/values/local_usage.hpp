@@ -1,4 +1,4 @@
-//! Which locals a body speaks of: for captures, unused parameters and self-made names. Pure.
+//! Finds the locals that a body uses and declares, for captures and unused parameters.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -10,8 +10,8 @@ namespace janus::lowering {
 
 struct LocalUsage {
     std::vector<semantics::Local const*> used;         // in order of first mention
-    std::unordered_set<semantics::Local const*> bound; // that begin in the body
-    bool actor_functions = false;                      // or its cache
+    std::unordered_set<semantics::Local const*> bound; // declared in the body
+    bool actor_functions = false; // the body uses a function or the cache of its actor
 
     bool uses(semantics::Local const* local) const;
 };

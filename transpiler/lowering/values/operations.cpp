@@ -11,7 +11,8 @@ using namespace semantics;
 
 namespace {
 
-/// `inline result name(T const& self, …)`, and the call of the method with the same arguments.
+/// Returns the signature `inline result name(T const& self, …)`, and sets `call` to the call of the
+/// method with the same arguments.
 cpp::Function forward(ModuleContext& module, Function const& method, std::string result,
                       std::string name, cpp::Expr& call)
 {
@@ -36,7 +37,8 @@ cpp::Function forward(ModuleContext& module, Function const& method, std::string
     return made;
 }
 
-/// C++ prefers its own `<` of an enum to one that comes from `<=>`.
+/// Returns the operators to define. An enum needs all of them, because C++ prefers its built-in `<`
+/// to one that is rewritten from `<=>`.
 std::vector<std::string> ordering_operators(TypeRef type)
 {
     if (type->kind == TypeKind::variants && type->variants->payload_free)

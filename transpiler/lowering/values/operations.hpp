@@ -1,5 +1,6 @@
-//! How a type of the program compares, hashes and prints if it says so itself (`impl Ord for …`):
-//! as C++ operators and as the functions the runtime looks for beside a type. Used by one thread.
+//! Lowers the impls of built-in traits (`impl Ord for …`), with which a type defines how it
+//! compares, hashes and prints. They become C++ operators, and functions that the runtime finds by
+//! argument-dependent lookup.
 #pragma once
 
 #include "lowering/bodies/body.hpp"
@@ -8,10 +9,10 @@
 
 namespace janus::lowering {
 
-/// The functions that hand on to the methods of an impl of a built-in trait.
+/// Returns the functions that forward to the methods of an impl of a built-in trait.
 std::vector<cpp::Function> lower_operations(ModuleContext& module, semantics::Impl const& impl);
 
-/// Whether one of a type's methods says when two of its values are equal.
+/// Returns whether one of the methods defines equality for its type.
 bool has_custom_equality(std::vector<semantics::Function*> const& methods);
 
 } // namespace janus::lowering

@@ -1,4 +1,4 @@
-//! The order in which the operands of one expression stand in the source. Pure.
+//! Finds the order in which the operands of one expression appear in the source.
 #pragma once
 
 #include "semantics/program/expression.hpp"
@@ -8,7 +8,8 @@
 
 namespace janus::lowering {
 
-/// Indices of the operands; defaults, which stand elsewhere than in `whole`, come last.
+/// Returns the indices of the operands in source order. Defaults, which are outside of `whole`,
+/// come last.
 std::vector<std::size_t> written_order(std::span<semantics::Expr* const> operands,
                                        source::Span whole);
 
