@@ -1,5 +1,5 @@
 # What janusc writes, as a reviewer sees it: NAME.jan beside NAME.jan.hpp and NAME.jan.cpp (with
-# --no-line; lines_*.jan with #line). `JANUS_BLESS=1 ctest -L golden` writes them anew. Each golden
+# --no-line; lines_*.jan with #line). `JANUS_BLESS=1 ctest -L golden` rewrites them. Each golden
 # is also compiled, so that none can rot.
 
 add_executable(golden_tests "${CMAKE_CURRENT_SOURCE_DIR}/golden_test.cpp")
