@@ -89,37 +89,70 @@ function print_json(    i, j, name, text) {
     print text "}}" > json
 }
 
-# Bars on a logarithmic scale, a group per workload.
-function print_svg(    i, j, name, x, height, wide, number, shades) {
-    split("#2b6cb0 #a0aec0 #718096 #4a5568 #cbd5e0 #e2e8f0", shades, " ")
+# Fills `label` with the plain names of workloads and runtimes. A "|" starts a second line.
+function set_labels() {
+    label["W1a"] = "Ping-pong|1 pair"
+    label["W1b"] = "Ping-pong|100 pairs"
+    label["W2"] = "Counting|1 receiver"
+    label["W3"] = "Ring|100 actors"
+    label["W4a"] = "Spawn, send|and stop"
+    label["W5"] = "Fork-join|60 actors"
+    label["W6"] = "All to all|120 actors"
+    label["W7"] = "Chameneos|100 actors"
+    label["W8"] = "Bank transfers|1,000 at a time"
+    label["W8x"] = "Bank transfers|all at once"
+    label["janus"] = "Janus"
+    label["caf"] = "CAF"
+    label["erlang"] = "Erlang"
+    label["go"] = "Go"
+    label["l0"] = "Minimal C++ loop, without atomics"
+    label["l1"] = "Minimal C++ loop, with atomics"
+}
+
+function label_of(name) { return name in label ? label[name] : name }
+
+# Draws one group of bars for each workload, on a logarithmic scale.
+function print_svg(    i, j, name, runner, lines, x, height, wide, group, number, shades) {
+    set_labels()
+    split("#2b6cb0 #dd8452 #a45a9c #55a868 #a0aec0 #cbd5e0", shades, " ")
     wide = 14
-    x = 50
+    group = 6 * wide + 16
+    x = 55
     printf "<svg xmlns=\"http://www.w3.org/2000/svg\" font-family=\"sans-serif\" font-size=\"11\" " \
-           "viewBox=\"0 0 %d 300\">\n", 60 + total * ((peers + 1) * wide + 16) > svg
+           "viewBox=\"0 0 %d 315\">\n", 60 + (total - ("W4b" in known)) * group > svg
+    print "<rect width=\"100%\" height=\"100%\" fill=\"white\"/>" > svg
+    print "<text x=\"2\" y=\"18\" font-size=\"14\">" \
+          "Time per message (logarithmic scale; lower is better)</text>" > svg
     for (number = 10; number <= 10000; number *= 10) {
         height = 250 - 60 * (log(number) / log(10) - 0.5)
-        printf "<path d=\"M45 %.0fH2000\" stroke=\"#eee\"/><text x=\"2\" y=\"%.0f\">%d ns</text>\n",
+        printf "<path d=\"M54 %.0fH2000\" stroke=\"#eee\"/><text x=\"2\" y=\"%.0f\">%d ns</text>\n",
             height, height + 4, number > svg
     }
     for (i = 1; i <= total; ++i) {
         name = names[i]
         if (name == "W4b") continue
+        split(label_of(name), lines, "|")
         for (j = 0; j <= peers; ++j) {
-            number = best(name, j ? peer[j] : "janus")
+            runner = j ? peer[j] : "janus"
+            number = best(name, runner)
             if (number < 1) continue
             height = 60 * (log(number) / log(10) - 0.5)
             if (height < 1) height = 1
             printf "<rect x=\"%d\" y=\"%.0f\" width=\"%d\" height=\"%.0f\" fill=\"%s\">" \
-                   "<title>%s %s: %.1f ns</title></rect>\n", x + j * wide, 250 - height, wide - 2,
-                   height, shades[j + 1], name, j ? peer[j] : "Janus", number > svg
+                   "<title>%s: %.1f ns</title></rect>\n", x + j * wide, 250 - height, wide - 2,
+                   height, shades[j + 1], label_of(runner), number > svg
         }
-        printf "<text x=\"%d\" y=\"266\">%s</text>\n", x, name > svg
-        x += (peers + 1) * wide + 16
+        printf "<text x=\"%d\" y=\"264\">%s</text><text x=\"%d\" y=\"277\">%s</text>\n",
+            x, lines[1], x, lines[2] > svg
+        x += group
     }
-    for (j = 0; j <= peers; ++j)
-        printf "<rect x=\"%d\" y=\"280\" width=\"10\" height=\"10\" fill=\"%s\"/>" \
-               "<text x=\"%d\" y=\"289\">%s</text>\n", 50 + j * 80, shades[j + 1], 64 + j * 80,
-               j ? peer[j] : "Janus" > svg
+    x = 55
+    for (j = 0; j <= peers; ++j) {
+        name = label_of(j ? peer[j] : "janus")
+        printf "<rect x=\"%d\" y=\"295\" width=\"10\" height=\"10\" fill=\"%s\"/>" \
+               "<text x=\"%d\" y=\"304\">%s</text>\n", x, shades[j + 1], x + 14, name > svg
+        x += 40 + 6 * length(name)
+    }
     print "</svg>" > svg
 }
 
