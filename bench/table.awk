@@ -118,8 +118,9 @@ function print_svg(    i, j, name, runner, lines, x, height, wide, group, number
     wide = 14
     group = 6 * wide + 16
     x = 55
-    printf "<svg xmlns=\"http://www.w3.org/2000/svg\" font-family=\"sans-serif\" font-size=\"11\" " \
-           "viewBox=\"0 0 %d 315\">\n", 60 + (total - ("W4b" in known)) * group > svg
+    printf "<svg xmlns=\"http://www.w3.org/2000/svg\" font-family=\"sans-serif\" " \
+           "font-size=\"11\" viewBox=\"0 0 %d 315\">\n",
+           60 + (total - ("W4b" in known)) * group > svg
     print "<rect width=\"100%\" height=\"100%\" fill=\"white\"/>" > svg
     print "<text x=\"2\" y=\"18\" font-size=\"14\">" \
           "Time per message (logarithmic scale; lower is better)</text>" > svg
