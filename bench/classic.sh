@@ -20,7 +20,7 @@ done
 
 row() { # PROGRAM ARGUMENTS...
     local round figures=() TIMEFORMAT=%R
-    go build -o "golang/$1" "$here/classic/${1/bounded_channel/bounded_buffer}.go"
+    go build -o "golang/$1" "$here/classic/$1.go"
     rm -f ./*.figures
     for ((round = 0; round < rounds; ++round)); do
         for side in "${!builds[@]}" golang; do
