@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 
+#include <boost/json/serializer.hpp>
 #include <fmt/format.h>
 #include <janus/values/hash.hpp>
 
@@ -130,28 +131,13 @@ void write_json_text(std::string& out, std::string_view text)
         write_json_text(out, as_utf8(text));
         return;
     }
-    constexpr std::string_view digits = "0123456789abcdef";
-    out += '"';
-    for (char const letter : text) {
-        auto const code = static_cast<unsigned char>(letter);
-        if (letter == '"' || letter == '\\') {
-            out += '\\';
-            out += letter;
-        } else if (letter == '\n') {
-            out += "\\n";
-        } else if (letter == '\t') {
-            out += "\\t";
-        } else if (letter == '\r') {
-            out += "\\r";
-        } else if (code < 0x20) {
-            out += "\\u00";
-            out += digits[code >> 4];
-            out += digits[code & 0xF];
-        } else {
-            out += letter;
-        }
+    boost::json::serializer serializer;
+    serializer.reset(boost::json::string_view(text.data(), text.size()));
+    while (!serializer.done()) {
+        char buffer[256];
+        auto const piece = serializer.read(buffer);
+        out.append(piece.data(), piece.size());
     }
-    out += '"';
 }
 
 void write_bytes(std::string& out, std::string_view bytes)
