@@ -9,8 +9,7 @@ list(FILTER pages EXCLUDE REGEX "/docs/decisions/")
 list(APPEND pages "${PROJECT_SOURCE_DIR}/README.md")
 foreach(page IN LISTS pages)
   cmake_path(RELATIVE_PATH page BASE_DIRECTORY "${PROJECT_SOURCE_DIR}" OUTPUT_VARIABLE name)
-  string(REGEX REPLACE "^docs/" "" name "${name}")
-  add_test(NAME "${JANUS_TEST_PREFIX}docs/${name}"
+  add_test(NAME "${JANUS_TEST_PREFIX}${name}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/fences.sh" "$<TARGET_FILE:janusc>" "${page}")
 endforeach()
 
