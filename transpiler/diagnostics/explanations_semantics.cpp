@@ -200,7 +200,8 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "func main() do\n"
      "    risky()\n"
      "end\n"},
-    {Code::W0009, "A task and its parent share a variable and may race. Use a channel.", ""},
+    {Code::W0009,
+     "A task and its parent share a variable, so they cannot run in parallel. Use a channel.", ""},
     {Code::W0010,
      "Two functions have the same name and parameter types, so a call could mean either.", ""},
     {Code::W0011, "The capability is spelled almost like a known one.", ""},

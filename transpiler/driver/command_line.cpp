@@ -49,7 +49,7 @@ void add_language_options(CLI::App& app, CommandLine& line, OptionWords& words)
         ->group(group);
     std::string const problems = "Diagnostics";
     app.add_option("-W", words.warnings,
-                   "-WCODE enables a warning, -Wno-CODE disables it, -Werror makes it an error")
+                   "-WCODE enables a warning, -Wno-CODE disables it, -Werror rejects all warnings")
         ->allow_extra_args(false)
         ->group(problems)
         ->type_name("CODE");
