@@ -113,7 +113,7 @@ janus::Task<> add_up()
 {
     janus::ActorRef<BallMsg> counter = janus::spawn<Player>();
     for (std::int64_t i = 0; i < batch; ++i) {
-        auto sending = counter.send_when_room(BallMsg::Add{1});
+        auto sending = counter.send_when_ready(BallMsg::Add{1});
         co_await sending;
     }
     auto asking = counter.ask(BallMsg::Sum{});
@@ -137,7 +137,7 @@ janus::Task<> create_many()
 {
     for (std::int64_t i = 0; i < batch; ++i) {
         janus::ActorRef<BallMsg> actor = janus::spawn<Player>();
-        auto sending = actor.send_when_room(BallMsg::Add{1});
+        auto sending = actor.send_when_ready(BallMsg::Add{1});
         co_await sending;
         actor.stop();
     }

@@ -109,13 +109,13 @@ void print_counts(Command const& command, json::object const& counts)
 
 int verify(Command const& command)
 {
-    std::size_t whole = 0;
-    std::size_t unchecked = 0; // stored before there were checksums
+    std::size_t intact = 0;
+    std::size_t unverified = 0; // stored before there were checksums
     std::size_t const damaged =
         for_each_row(command, std::cout, [&](StoreKey const& key, StoreRow const& row) {
-            (row.checksum != 0 ? whole : unchecked) += key.type != detail::schema_type ? 1U : 0U;
+            (row.checksum != 0 ? intact : unverified) += key.type != detail::schema_type ? 1U : 0U;
         });
-    print_counts(command, {{"whole", whole}, {"unchecked", unchecked}, {"damaged", damaged}});
+    print_counts(command, {{"whole", intact}, {"unchecked", unverified}, {"damaged", damaged}});
     return damaged == 0 ? 0 : 1;
 }
 

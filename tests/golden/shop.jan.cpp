@@ -127,7 +127,7 @@ janus::Task<janus::Result<janus::Unit>> main_()
             co_return std::move(take_reply).failure();
         }
         if (*take_reply) {
-            auto sold_send = audit.send_when_room(AuditMsg::Sold{item});
+            auto sold_send = audit.send_when_ready(AuditMsg::Sold{item});
             co_await sold_send;
         }
     }

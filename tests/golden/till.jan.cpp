@@ -118,7 +118,7 @@ janus::Task<> Till::on_Report(janus::ActorRef<LogMsg> to)
     janus::HashMap<janus::String, janus::List<std::int64_t>> const items = by;
     for (auto const& [k, v] : items) {
         co_await turn;
-        auto line_send = to.send_when_room(LogMsg::Line{janus::concat(k, ": ", v)});
+        auto line_send = to.send_when_ready(LogMsg::Line{janus::concat(k, ": ", v)});
         co_await line_send;
     }
     if (last.is_some()) {

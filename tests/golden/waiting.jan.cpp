@@ -246,7 +246,7 @@ janus::Task<> main_()
         janus::Task<janus::Result<std::int64_t>> fetch_task_3 = fetch(a);
         janus::Result<std::int64_t> fetch_result_3 = co_await fetch_task_3;
         std::int64_t const v = fetch_result_3.unwrap_or(0);
-        auto put_send = a.send_when_room(BoxMsg::put{janus::subtract(v, 1)});
+        auto put_send = a.send_when_ready(BoxMsg::put{janus::subtract(v, 1)});
         co_await put_send;
     }
     janus::Task<janus::Result<std::int64_t, BoxError>> checked_task = checked(std::move(a));

@@ -315,7 +315,7 @@ janus::Task<std::int64_t> count_to(std::int64_t n)
 {
     janus::ActorRef<counter::CounterMsg> counter = janus::spawn<counter::Counter>();
     for (std::int64_t i = 0; i < n; ++i) {
-        auto sending = counter.send_when_room(counter::CounterMsg::increment{});
+        auto sending = counter.send_when_ready(counter::CounterMsg::increment{});
         co_await sending;
     }
     janus::Asking<std::int64_t> asking = counter.ask(counter::CounterMsg::get{});

@@ -55,7 +55,7 @@ janus::Task<> Hand::pass(Order order)
 janus::Task<> Hand::flood(Ref to, std::int64_t amount)
 {
     for (std::int64_t i = 0; i < amount; ++i) {
-        auto sending = to.send_when_room(Order{});
+        auto sending = to.send_when_ready(Order{});
         co_await sending;
     }
 }

@@ -37,7 +37,7 @@ void wait_for_reply(ReplySlot& slot, Address to, Envelope* envelope, Duration ti
 /// supervisor restarts the actor. Once the actor is gone, sends become dead letters and asks fail
 /// with `ActorDead`.
 ///
-/// Call `send`, `send_when_room` and `ask` from an actor, a task or `main`. Any thread may call
+/// Call `send`, `send_when_ready` and `ask` from an actor, a task or `main`. Any thread may call
 /// `tell`, `stop`, `kill`, `is_alive` and `id`.
 template <class M> class ActorRef {
     template <class P> using Protocol = typename detail::ProtocolFor<M, P>::type;
@@ -67,7 +67,7 @@ public:
     /// Sends a message and returns an awaitable, for use in loops. Awaiting it pauses the sender
     /// while the mailbox is full, and occasionally yields to other actors.
     template <class P>
-        requires accepts<P> Sending send_when_room(P&& payload)
+        requires accepts<P> Sending send_when_ready(P&& payload)
     const { return Sending(address_, make(std::forward<P>(payload))); }
     /// Sends a message unless the mailbox is full or the actor is gone. Returns whether it was
     /// sent.

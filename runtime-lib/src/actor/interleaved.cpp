@@ -43,12 +43,12 @@ Turn begin_interleaved(Cell& cell, Envelope* envelope)
     }
     if (request_slot(envelope->slot)->is_abandoned()) {
         drop_silently(envelope, AskError{AskError::Timeout{}});
-        return Turn::goes_on;
+        return Turn::continues;
     }
     ColdState& cold_state = cold_state_of(cell);
     if (!waits_for_outcome(cell)) {
         cold_state.pending_callbacks.push_back(envelope);
-        return Turn::goes_on;
+        return Turn::continues;
     }
     ColdState::Interrupted outer;
     outer.root = cell.root;
@@ -74,7 +74,7 @@ Turn begin_interleaved(Cell& cell, Envelope* envelope)
     }
     cell.next = cell.root;
     cell.waiter = nullptr;
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 bool try_pending_callback(Cell& cell, ColdState& cold_state, Turn& outcome)
@@ -87,7 +87,7 @@ bool try_pending_callback(Cell& cell, ColdState& cold_state, Turn& outcome)
     if (cell.waiter->receives) {
         // The outer handler has finished, so there is no cycle and the request can be queued.
         post_unlimited(address_of(cell), envelope);
-        outcome = Turn::goes_on;
+        outcome = Turn::continues;
     } else {
         outcome = begin_interleaved(cell, envelope);
     }
@@ -105,7 +105,7 @@ Turn step_interleaved(Cell& cell, ColdState& cold_state)
     ColdState::Interrupted& outer = cold_state.interrupted.back();
     if (!std::exchange(outer.begun, true)) {
         cell.waiter = nullptr;
-        return Turn::goes_on;
+        return Turn::continues;
     }
     return resume_interrupted(cell);
 }
@@ -127,7 +127,7 @@ Turn resume_interrupted(Cell& cell)
     cell.next = outer.next;
     cell.request = outer.request;
     cell.handled.store(outer.handled, std::memory_order_relaxed);
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 } // namespace janus::detail

@@ -70,7 +70,7 @@ Turn begin_running(Cell& cell)
     if (cell.cold_state != nullptr && cell.cold_state->supervisor.cell != nullptr) {
         post_signal_about(cell.cold_state->supervisor, Signal::Kind::started, address_of(cell));
     }
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 // Releases the request without acknowledging it, unlike `complete_message`.
@@ -174,7 +174,7 @@ Cell& reset_cell(Cell& cell, Phase phase)
     cell.restart_due.store(0, std::memory_order_relaxed);
     cell.idleness.store(0, std::memory_order_relaxed);
     cell.backpressure.store(false, std::memory_order_relaxed);
-    cell.owner.store(Owner::nobody, std::memory_order_relaxed);
+    cell.owner.store(Owner::none, std::memory_order_relaxed);
     cell.backlog.store(0, std::memory_order_relaxed);
     return cell;
 }
@@ -233,7 +233,7 @@ Turn start_incarnation(Cell& cell)
         Behaviour hook = cell.body->on_start();
         if (hook) {
             run_next(cell, std::move(hook));
-            return Turn::goes_on;
+            return Turn::continues;
         }
     } catch (...) {
         return crash(cell, std::current_exception());
@@ -319,7 +319,7 @@ Turn deliver_down(Cell& cell)
     } catch (...) {
         return crash(cell, std::current_exception());
     }
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 void stop_was_requested(Cell& cell) noexcept
@@ -354,7 +354,7 @@ Turn begin_stop(Cell& cell)
             disarm(limit);
             arm(limit, cell, now_milliseconds(cell) + cell.runtime->shutdown_milliseconds());
             run_next(cell, std::move(hook));
-            return Turn::goes_on;
+            return Turn::continues;
         }
     } catch (...) {
         cell.runtime->log().write(LogLevel::error,
@@ -401,14 +401,14 @@ Turn end_incarnation(Cell& cell, ExitReason const& reason)
     if (cold_state->grain != nullptr) {
         cell.inbox.fetch_and(~std::uintptr_t{closed}, std::memory_order_acq_rel);
         cold_state->grain->ended(phase, reason);
-        return Turn::goes_on;
+        return Turn::continues;
     }
     if (cold_state->supervisor.cell == nullptr) {
         return dispose(cell, reason);
     }
     set_phase(cell, Phase::down);
     post_signal_about(cold_state->supervisor, Signal::Kind::exited, address_of(cell), 0, reason);
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 Turn dispose(Cell& cell, ExitReason const& reason)

@@ -11,7 +11,7 @@
 
 namespace janus::detail {
 
-enum class Turn : bool { over, goes_on };
+enum class Turn : bool { over, continues };
 
 // Prepares a new cell that accepts messages and is in the phase `starting`.
 Cell& open_cell(Runtime& runtime);

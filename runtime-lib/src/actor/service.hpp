@@ -12,11 +12,11 @@ public:
     using SignalBody::cell;
     using SignalBody::SignalBody;
 
-    Turn begin() final { return Turn::goes_on; }
+    Turn begin() final { return Turn::continues; }
     Turn handle(std::unique_ptr<Signal> signal) final
     {
         refuse_signal(*signal);
-        return Turn::goes_on;
+        return Turn::continues;
     }
 };
 

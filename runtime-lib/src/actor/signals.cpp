@@ -35,7 +35,7 @@ Turn stop_by_request(Cell& cell, Signal& signal)
 {
     Phase const phase = cell.phase.load(std::memory_order_relaxed);
     if (!is_running(phase) && phase != Phase::draining) {
-        return Turn::goes_on;
+        return Turn::continues;
     }
     absorb(cell);
     ColdState& cold_state = cold_state_of(cell);
@@ -43,20 +43,20 @@ Turn stop_by_request(Cell& cell, Signal& signal)
     if (cold_state.stop_requested) {
         cold_state.exit_reason = signal.reason;
     } else if (phase != Phase::draining) { // an actor that stopped itself drains without a marker
-        return Turn::goes_on;
+        return Turn::continues;
     }
     std::int64_t const due = now_milliseconds(cell) + cell.runtime->shutdown_milliseconds();
     disarm(cold_state.stop_limit);
     arm(cold_state.stop_limit, cell, due);
     begin_stop_grace(cell, due);
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 Turn halt(Cell& cell, Signal& signal)
 {
     Phase const phase = cell.phase.load(std::memory_order_relaxed);
     if (phase == Phase::down) {
-        return Turn::goes_on;
+        return Turn::continues;
     }
     if (phase == Phase::starting && !cell.root) {
         return end_incarnation(cell, signal.reason); // on_start has not begun: nothing to undo
@@ -67,7 +67,7 @@ Turn halt(Cell& cell, Signal& signal)
         cell.messages_left.store(1, std::memory_order_relaxed);
         begin_stop_grace(cell, signal.due);
     }
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 void add_link(Cell& cell, Address other)
@@ -84,19 +84,19 @@ Turn linked_exit(Cell& cell, Signal& signal)
     ColdState& cold_state = cold_state_of(cell);
     // Ignore the exit if the link was removed or belonged to an earlier incarnation.
     if (std::erase(cold_state.links, signal.from) == 0) {
-        return Turn::goes_on;
+        return Turn::continues;
     }
     // A child that waits for its restart has no incarnation to end.
     if (cell.phase.load(std::memory_order_relaxed) == Phase::down) {
-        return Turn::goes_on;
+        return Turn::continues;
     }
     if (cold_state.traps_exits) {
         cold_state.awaiting_marker[post_own_end_marker(cell)] = {signal.pid, signal.reason,
                                                                  nullptr};
-        return Turn::goes_on;
+        return Turn::continues;
     }
     if (!signal.reason.is_abnormal()) {
-        return Turn::goes_on;
+        return Turn::continues;
     }
     return end_incarnation(cell, signal.reason);
 }
@@ -134,61 +134,61 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
     using What = Signal::Kind;
     if (signal->to.generation != cell.generation.load(std::memory_order_relaxed)) {
         refuse_signal(*signal);
-        return Turn::goes_on;
+        return Turn::continues;
     }
     switch (signal->kind) {
     case What::start:
     case What::call:
         signal->work->run(cell);
-        return Turn::goes_on;
+        return Turn::continues;
     case What::stop:
         return stop_by_request(cell, *signal);
     case What::halt:
         return halt(cell, *signal);
     case What::notify_stop:
         // An inactive grain has already stopped.
-        if (cell.phase.load(std::memory_order_relaxed) != Phase::asleep) {
+        if (cell.phase.load(std::memory_order_relaxed) != Phase::inactive) {
             begin_stop_grace(cell, signal->due);
         }
-        return Turn::goes_on;
+        return Turn::continues;
     case What::kill:
         if (cell.phase.load(std::memory_order_relaxed) == Phase::down) {
-            return Turn::goes_on;
+            return Turn::continues;
         }
         return end_incarnation(cell, signal->reason);
     case What::discard:
         return dispose(cell, signal->reason);
     case What::monitor:
         cold_state_of(cell).monitors.emplace(signal->monitor, signal->from);
-        return Turn::goes_on;
+        return Turn::continues;
     case What::demonitor:
         cold_state_of(cell).monitors.erase(signal->monitor);
-        return Turn::goes_on;
+        return Turn::continues;
     case What::link:
         add_link(cell, signal->from);
-        return Turn::goes_on;
+        return Turn::continues;
     case What::unlink:
         std::erase(cold_state_of(cell).links, signal->from);
-        return Turn::goes_on;
+        return Turn::continues;
     case What::exit:
         return linked_exit(cell, *signal);
     case What::down:
         monitored_ended(cell, *signal);
-        return Turn::goes_on;
+        return Turn::continues;
     case What::reached:
         marker_reached(cell, signal->marker);
-        return Turn::goes_on;
+        return Turn::continues;
     case What::trim:
         trim(cell);
-        return Turn::goes_on;
+        return Turn::continues;
     case What::interleave:
         return begin_interleaved(cell, std::exchange(signal->envelope, nullptr));
     case What::started:
     case What::exited:
     case What::forward:
-        return Turn::goes_on;
+        return Turn::continues;
     }
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 Turn handle_signals(Cell& cell)
@@ -221,7 +221,7 @@ Turn handle_signals(Cell& cell)
             return Turn::over;
         }
     }
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 // As a fast path, an actor that stops itself with an empty mailbox needs neither a stop marker nor

@@ -97,7 +97,7 @@ bool park(Cell& cell, InboxTag how) noexcept
 
 Turn park_or_continue(Cell& cell, bool receives) noexcept
 {
-    return park(cell, receives ? receiving : waiting) ? Turn::over : Turn::goes_on;
+    return park(cell, receives ? receiving : waiting) ? Turn::over : Turn::continues;
 }
 
 // Consults a grain's activation before each wait. Returns false if the step ends with `outcome`.
@@ -127,7 +127,7 @@ bool settle_grain(Cell& cell, ColdState& cold_state, Turn& outcome)
         run_between_messages(cell, cold_state.grain->fire_reminder());
         return false;
     case Activation::Step::hibernate:
-        outcome = cold_state.grain->hibernate() ? Turn::over : Turn::goes_on;
+        outcome = cold_state.grain->hibernate() ? Turn::over : Turn::continues;
         return false;
     case Activation::Step::sleep:
         cold_state.exit_reason = ExitReason{};
@@ -192,7 +192,7 @@ Turn yield_turn(Cell& cell)
         return end_incarnation(cell, cell.cold_state->exit_reason);
     }
     cell.waiter = nullptr;
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 Turn resume(Cell& cell)
@@ -201,7 +201,7 @@ Turn resume(Cell& cell)
     if (!cell.next && cell.root.done()) [[unlikely]] {
         return root_ended(cell);
     }
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 [[gnu::always_inline]] inline Turn resume_if_ready(Cell& cell, Waiter const& waiter, Phase phase)
@@ -213,7 +213,7 @@ Turn resume(Cell& cell)
         return park_or_continue(cell, waiter.receives);
     }
     if (waiter.receives && cell.signals.load(std::memory_order_relaxed) != nullptr) [[unlikely]] {
-        return Turn::goes_on; // an end marker may have come just now
+        return Turn::continues; // an end marker may have come just now
     }
     if (cell.messages_left.load(std::memory_order_relaxed) == 0) {
         requeue(cell);
@@ -241,23 +241,23 @@ Turn wait_step(Cell& cell)
     Phase const phase = cell.phase.load(std::memory_order_relaxed);
     if (waiter.asks && cell.request != 0 && is_request_abandoned(cell)) [[unlikely]] {
         cell.waiter = nullptr;
-        return Turn::goes_on;
+        return Turn::continues;
     }
     if (cell.cold_state != nullptr) [[unlikely]] {
         ColdState& cold_state = *cell.cold_state;
         if (waiter.cancellable && must_cancel(cell)) {
             cell.waiter = nullptr;
-            return Turn::goes_on;
+            return Turn::continues;
         }
         if (cold_state.stop_grace != nullptr && poll_stop_grace(cell, cold_state)) {
             cell.waiter = nullptr;
-            return Turn::goes_on;
+            return Turn::continues;
         }
         if (waiter.receives && !cold_state.awaiting_marker.empty() &&
             has_reached_end_marker(cell)) {
-            return Turn::goes_on;
+            return Turn::continues;
         }
-        Turn outcome = Turn::goes_on;
+        Turn outcome = Turn::continues;
         if (cold_state.grain != nullptr && !settle_grain(cell, cold_state, outcome)) {
             return outcome;
         }
@@ -288,11 +288,11 @@ Turn wait_step(Cell& cell)
     return resume_if_ready(cell, waiter, phase);
 }
 
-Turn step_asleep(Cell& cell, Activation& grain)
+Turn step_inactive(Cell& cell, Activation& grain)
 {
     switch (grain.try_activate()) {
     case Activation::Step::proceed:
-        return Turn::goes_on;
+        return Turn::continues;
     case Activation::Step::wait:
         return park_or_continue(cell, false);
     default:
@@ -316,8 +316,8 @@ Turn step_asleep(Cell& cell, Activation& grain)
     if (phase == Phase::starting) {
         return start_incarnation(cell);
     }
-    if (phase == Phase::asleep) [[unlikely]] {
-        return step_asleep(cell, *cell.cold_state->grain);
+    if (phase == Phase::inactive) [[unlikely]] {
+        return step_inactive(cell, *cell.cold_state->grain);
     }
     if (cell.body != nullptr && cell.body->handles_signals()) {
         auto& body = static_cast<SignalBody&>(*cell.body);
@@ -327,7 +327,7 @@ Turn step_asleep(Cell& cell, Activation& grain)
 }
 
 // The fast path of a turn, for an actor without cold state that only receives messages. Returns
-// `over` if the turn has ended, and `goes_on` if `step` must run next.
+// `over` if the turn has ended, and `continues` if `step` must run next.
 [[gnu::always_inline]] inline Turn take_messages(Cell& cell)
 {
     while (cell.cold_state == nullptr && cell.waiter != nullptr && cell.waiter->ready == nullptr &&
@@ -366,7 +366,7 @@ Turn step_asleep(Cell& cell, Activation& grain)
             return Turn::over;
         }
     }
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 // Returns false if another turn is in the strand. The cell is then scheduled again after that turn.
@@ -432,7 +432,7 @@ void run_turn(Cell& cell, TurnLimits limits) noexcept
     }
     cell.messages_left.store(single ? 1 : limits.messages, std::memory_order_relaxed);
     cell.iterations_left.store(std::min(iterations, limits.iterations), std::memory_order_relaxed);
-    while (take_messages(cell) == Turn::goes_on && step(cell) == Turn::goes_on) {
+    while (take_messages(cell) == Turn::continues && step(cell) == Turn::continues) {
     }
     now.cell = nullptr;
     now.effects = nullptr;

@@ -179,7 +179,7 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
         cell_.runtime->metrics.activations.increment(type_.name, "failed");
         refuse_messages(refusal_);
     }
-    cell_.phase.store(Phase::asleep, std::memory_order_relaxed);
+    cell_.phase.store(Phase::inactive, std::memory_order_relaxed);
     if (!activation_requested_) {
         tell(activation_listeners_);
     }
@@ -224,9 +224,9 @@ void GrainActivation::tell(Listeners& listeners)
 void GrainActivation::notify_when_active(Address who, std::shared_ptr<Call> work)
 {
     activation_listeners_.emplace_back(who, std::move(work));
-    bool const awake =
+    bool const is_activated =
         incarnation_ && cell_.phase.load(std::memory_order_relaxed) != Phase::starting;
-    if (awake && !activation_requested_) {
+    if (is_activated && !activation_requested_) {
         tell(activation_listeners_);
     }
 }

@@ -134,7 +134,7 @@ Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
     if (!name.activation) {
         Cell& made = cell_of_kind(open_cell(runtime_), *name.type->kind);
         made.owner.store(Owner::grain, std::memory_order_relaxed);
-        made.phase.store(Phase::asleep, std::memory_order_relaxed);
+        made.phase.store(Phase::inactive, std::memory_order_relaxed);
         if (name.number == 0) {
             name.number = made.number.load(std::memory_order_relaxed);
         }

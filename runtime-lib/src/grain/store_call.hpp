@@ -20,12 +20,12 @@ public:
     void start(std::shared_ptr<BlockingJob> const& self) override
     {
         call_([this, self](Outcome found) {
-            answer = std::move(found);
+            outcome = std::move(found);
             finish();
         });
     }
 
-    Outcome answer;
+    Outcome outcome;
 
 private:
     Call const call_;
@@ -38,7 +38,7 @@ template <class Outcome> Task<Outcome> call_store(typename StoreCall<Outcome>::C
     auto const job = std::make_shared<StoreCall<Outcome>>(std::move(call));
     BlockingWait waiting(job);
     co_await waiting;
-    co_return std::move(job->answer);
+    co_return std::move(job->outcome);
 }
 
 } // namespace janus::detail

@@ -35,7 +35,7 @@ bool has_capacity(Address address, Level more) noexcept
 {
     Cell const& cell = *address.cell;
     if (is_elsewhere(address)) [[unlikely]] {
-        return cell.runtime->nodes->has_room(address, false);
+        return cell.runtime->nodes->can_accept(address, false);
     }
     std::uintptr_t const word = cell.inbox.load(std::memory_order_seq_cst);
     return cell.generation.load(std::memory_order_relaxed) != address.generation ||

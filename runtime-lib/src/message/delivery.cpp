@@ -130,15 +130,15 @@ Delivery deliver_there(Address to, Envelope* envelope, Limit limit) noexcept
 
 Delivery send_to_peer(Address to, Envelope* envelope, Limit limit) noexcept
 {
-    bool const has_room = to.cell->runtime->nodes->has_room(to, limit == Limit::strict);
-    if (!has_room && limit == Limit::strict) {
+    bool const can_accept = to.cell->runtime->nodes->can_accept(to, limit == Limit::strict);
+    if (!can_accept && limit == Limit::strict) {
         return Delivery::full;
     }
     to.cell->backlog.fetch_add(level_of(*envelope), std::memory_order_relaxed);
     auto signal = std::make_unique<Signal>(Signal::Kind::forward);
     signal->envelope = envelope;
     post_signal(to, std::move(signal));
-    return has_room ? Delivery::delivered : Delivery::overfull;
+    return can_accept ? Delivery::delivered : Delivery::overfull;
 }
 
 // Retries at a grain's current cell, because a reference may still name the cell of an earlier
@@ -195,12 +195,12 @@ enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, del
     std::uintptr_t word = cell.inbox.load(std::memory_order_acquire);
     Level const level = level_with(word, *envelope);
     Level const total = level + cell.backlog.load(std::memory_order_relaxed);
-    bool const has_room = (word & closed) == 0 && limits.surely_allow(total);
-    if (has_room && total >= long_inbox) [[unlikely]] {
+    bool const can_accept = (word & closed) == 0 && limits.surely_allow(total);
+    if (can_accept && total >= long_inbox) [[unlikely]] {
         point_far_ahead(cell, *envelope, level);
     }
     // Try only once, because keeping the state for a retry would slow down every message.
-    if (!has_room || !put_in(cell, envelope, word, level)) [[unlikely]] {
+    if (!can_accept || !put_in(cell, envelope, word, level)) [[unlikely]] {
         count_refused(cell, *envelope);
         return FastPath::not_taken;
     }
@@ -220,7 +220,7 @@ bool is_taken(Delivery outcome) noexcept
 Delivery predict_strict(Address to, Envelope const& envelope, EffectBuffer& effects) noexcept
 {
     if (is_elsewhere(to)) {
-        return to.cell->runtime->nodes->has_room(to, true) ? Delivery::delivered : Delivery::full;
+        return to.cell->runtime->nodes->can_accept(to, true) ? Delivery::delivered : Delivery::full;
     }
     if (to.cell != nullptr && to.is_grain() &&
         to.cell->generation.load(std::memory_order_acquire) != to.generation) {

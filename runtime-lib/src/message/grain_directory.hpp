@@ -32,7 +32,7 @@ struct GrainControl {
         deactivate,
         stop,
         kill,
-        move, // to `node`
+        migrate, // to `node`
         // These go between the old and the new host, to transfer a mailbox that is too long to
         // drain.
         offer,
@@ -70,7 +70,7 @@ public:
     // accept all of `protocols`.
     virtual Address find(std::string_view type, std::string key, Protocols const& protocols) = 0;
     virtual GrainName name_of(std::uint32_t generation) = 0;
-    virtual void tell(Address grain, GrainControl note) = 0;
+    virtual void tell(Address grain, GrainControl control) = 0;
     // Delivers a message that was transferred from the grain's mailbox on its former host.
     virtual void accept_transferred(Address grain, OwnedEnvelope message) = 0;
 

@@ -86,7 +86,7 @@ public:
     }
 
     std::string_view name() const noexcept override { return "socket"; }
-    Turn begin() override { return Turn::goes_on; }
+    Turn begin() override { return Turn::continues; }
 
     Turn handle(std::unique_ptr<Signal> signal) override
     {
@@ -105,7 +105,7 @@ public:
             outbox_->close({"shutdown", going_away});
             return end_incarnation(cell(), {});
         }
-        return Turn::goes_on;
+        return Turn::continues;
     }
 
     bool has_work() noexcept override
@@ -162,7 +162,7 @@ private:
     {
         Worker* const worker = current().worker;
         if (spend_message(cell()) || worker == nullptr) {
-            return Turn::goes_on;
+            return Turn::continues;
         }
         release_waiting(cell());
         worker->push_back(cell());
@@ -369,7 +369,7 @@ Task<NetSocket> open_socket(std::shared_ptr<Connection> connection,
     AtExit const hand_over(nullptr, [&](void*) {
         // An actor that was spawned for one client must stop with the socket, or it would leak.
         bool const is_new = owner.cell != nullptr && !owner.is_grain() &&
-                            owner.cell->owner == Owner::nobody &&
+                            owner.cell->owner == Owner::none &&
                             static_cast<std::int32_t>(owner.number - own.number) > 0;
         post_call(own, make_call([owner, ends = is_new && settings.was_accepted](Cell& socket) {
                       static_cast<SocketBody&>(*socket.body).set_owner(owner, ends);

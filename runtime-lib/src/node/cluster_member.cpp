@@ -164,9 +164,9 @@ std::string ClusterMember::describe(NodeId node)
     return member != nullptr ? fmt::format("node '{}'", member->name.view()) : "a node";
 }
 
-bool ClusterMember::has_room(Address actor, bool is_strict) noexcept
+bool ClusterMember::can_accept(Address actor, bool is_strict) noexcept
 {
-    return static_cast<Peer*>(actor.cell->body)->has_room(actor, is_strict);
+    return static_cast<Peer*>(actor.cell->body)->can_accept(actor, is_strict);
 }
 
 void ClusterMember::request_abandoned(Cell& peer) noexcept

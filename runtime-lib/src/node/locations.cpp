@@ -75,7 +75,7 @@ Task<Result<void, Error>> migrate(Address grain, String node)
     if (char const* const readiness_problem = migration_error(member->placement(), grain, target)) {
         co_return Error(String(std::string_view(readiness_problem)));
     }
-    member->placement().host.tell(grain, {.kind = GrainControl::move, .node = target->id});
+    member->placement().host.tell(grain, {.kind = GrainControl::migrate, .node = target->id});
     if (grain == own_address()) {
         co_return Unit{};
     }

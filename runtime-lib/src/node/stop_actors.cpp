@@ -62,7 +62,7 @@ bool is_ours_to_end(Cell const& cell) noexcept
 {
     Owner const owner = cell.owner.load(std::memory_order_relaxed);
     return cell.phase.load(std::memory_order_relaxed) != Phase::dead &&
-           (owner == Owner::nobody || owner == Owner::function);
+           (owner == Owner::none || owner == Owner::function);
 }
 
 // Returns the live actors that no supervisor or grain host will stop, newest first.
@@ -106,7 +106,7 @@ void hurry_grains(Runtime& runtime)
     std::int64_t const limit = runtime.elapsed_milliseconds() + runtime.shutdown_milliseconds();
     runtime.for_each_cell([limit](Cell& cell) {
         if (cell.owner.load(std::memory_order_relaxed) == Owner::grain &&
-            cell.phase.load(std::memory_order_relaxed) != Phase::asleep) {
+            cell.phase.load(std::memory_order_relaxed) != Phase::inactive) {
             post_stop_notice(address_of(cell), limit);
         }
     });

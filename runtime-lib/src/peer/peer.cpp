@@ -35,7 +35,7 @@ Peer::Peer(Cell& cell, Peers& peers, NodeId node, ReferenceTable& references)
 Peer::~Peer()
 {
     disarm(redial_);
-    cell().owner.store(Owner::nobody, std::memory_order_relaxed);
+    cell().owner.store(Owner::none, std::memory_order_relaxed);
     cell().generation.store(former_generation_, std::memory_order_release);
 }
 
@@ -54,7 +54,7 @@ Turn Peer::handle(std::unique_ptr<Signal> signal)
     if (reliable_link_.unwritten() >= large_write) {
         flush();
     }
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 bool Peer::has_work() noexcept
@@ -112,7 +112,7 @@ Turn Peer::work()
     if (std::exchange(is_awaited_, false)) {
         pacing_.poll(cell(), reliable_link_);
     }
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 Peer::Open Peer::open() const noexcept

@@ -35,7 +35,7 @@ public:
     // -- any thread
     NodeId node() const noexcept { return node_; }
     // See NodeDirectory.
-    bool has_room(Address to, bool is_strict) noexcept;
+    bool can_accept(Address to, bool is_strict) noexcept;
 
     // -- only in the peer's turn
     void send_message(Address to, Envelope* envelope, std::int64_t delay = 0);
@@ -66,7 +66,7 @@ public:
 
     // -- SignalBody
     std::string_view name() const noexcept override { return "node"; }
-    Turn begin() override { return Turn::goes_on; }
+    Turn begin() override { return Turn::continues; }
     Turn handle(std::unique_ptr<Signal> signal) override;
     bool has_work() noexcept override;
     Turn work() override;

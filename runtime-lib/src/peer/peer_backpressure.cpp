@@ -9,7 +9,7 @@
 
 namespace janus::detail {
 
-bool Peer::has_room(Address to, bool is_strict) noexcept
+bool Peer::can_accept(Address to, bool is_strict) noexcept
 {
     constexpr std::size_t window = std::size_t{4} << 20;
     constexpr std::size_t max_queued_bytes = std::size_t{64} << 20;

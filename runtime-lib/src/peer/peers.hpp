@@ -43,12 +43,12 @@ public:
     // Reports that a node is gone for good, which fails the calls and fires the monitors that wait
     // for it.
     void lost(NodeId node);
-    std::function<ProbeFrame(NodeId asker, ProbeFrame const&)> reply_to_probe;
+    std::function<ProbeFrame(NodeId requester, ProbeFrame const&)> reply_to_probe;
 
     // Sends a control message to a grain on another node, after all earlier messages to that grain.
     void tell(Address grain, GrainControl control);
     void send_timer(Address grain, SuspendedTimer timer);
-    // See GrainDirectory::inherit.
+    // See GrainDirectory::accept_transferred.
     void transfer_message(Address grain, OwnedEnvelope message);
     // Keeps `token` until the peer's node has acknowledged everything sent so far, or is lost.
     void keep_until_acked(Cell& target, std::shared_ptr<void const> token);

@@ -25,7 +25,10 @@ public:
     // Writes the buffered frames, and acknowledges the bytes that have been received.
     void flush();
     // See Stream.
-    bool poll(std::function<bool()> const& goes_on) { return stream_ && stream_->poll(goes_on); }
+    bool poll(std::function<bool()> const& keep_polling)
+    {
+        return stream_ && stream_->poll(keep_polling);
+    }
 
     // Resumes on a new stream after the handshake, in which the other node reported that it has
     // received `count` bytes. Returns false if that count is impossible.

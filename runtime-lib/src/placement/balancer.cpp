@@ -88,7 +88,7 @@ void Balancer::handle_command(ClusterSettings const& settings)
         Address const grain = placement_.host.find(type.view(), std::string(key.view()), {});
         post_to_route(grain, [to = target](Route& route) {
             if (route.grain().type().can_migrate) {
-                route.on_control({.kind = GrainControl::move, .node = to});
+                route.on_control({.kind = GrainControl::migrate, .node = to});
             }
         });
     }

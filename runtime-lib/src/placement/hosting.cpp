@@ -194,7 +194,7 @@ bool Hosting::must_leave()
     if (context_.cell.queue == nullptr || !has_granted_ ||
         (transfer_state_ == TransferState::accepted && !is_node_lost(context_.on(offer_.node)))) {
         stage_ = Stage::leaving;
-        migration_->was_awake = context_.grain.is_active();
+        migration_->was_active = context_.grain.is_active();
     } else if (transfer_state_ == TransferState::none &&
                (context_.runtime.elapsed_nanoseconds() - migration_->begun > grace_period ||
                 context_.runtime.should_inject(Faults::Site::mailbox_is_long))) {

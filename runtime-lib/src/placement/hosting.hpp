@@ -17,7 +17,7 @@ struct Migration {
     std::shared_ptr<void const> token{}; // its use count is the migrations in progress
     std::int64_t begun = 0;              // start time in nanoseconds
     std::uint64_t epoch = 0;             // the row's epoch at the start
-    bool was_awake = false;
+    bool was_active = false;
     bool has_transferred_mailbox = false;
 };
 

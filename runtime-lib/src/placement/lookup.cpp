@@ -12,9 +12,9 @@ Store::Loaded Lookup::expect_result()
     pending_ = std::make_shared<PendingResult>();
     context_.runtime.begin_pending();
     return
-        [answer = pending_, &cell = context_.cell, &runtime = context_.runtime](LoadResult result) {
-            answer->result = std::move(result);
-            answer->is_there.store(true, std::memory_order_release);
+        [shared = pending_, &cell = context_.cell, &runtime = context_.runtime](LoadResult result) {
+            shared->result = std::move(result);
+            shared->is_there.store(true, std::memory_order_release);
             wake(cell);
             runtime.end_pending();
         };

@@ -366,7 +366,7 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
     // sign that they have completed.
     for (GrainControl const& command :
          barrier_ ? std::vector<GrainControl>() : std::exchange(commands_, {})) {
-        migrations = migrations || command.kind == GrainControl::move;
+        migrations = migrations || command.kind == GrainControl::migrate;
         context_.tell(subscription, command);
     }
     for (SuspendedTimer& timer : std::exchange(timers_, {})) {

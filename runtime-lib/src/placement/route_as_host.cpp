@@ -83,7 +83,7 @@ void Route::handle_command(GrainControl const& command)
         return request_stop(address_of(context_.cell), {});
     case GrainControl::kill:
         return request_kill(address_of(context_.cell));
-    case GrainControl::move:
+    case GrainControl::migrate:
         is_pinned_ = true;
         used_ = context_.now();
         return begin({command.node, "requested"});
@@ -185,7 +185,7 @@ void Route::hand_over()
     // Also take along the timers that have only just arrived with the grain.
     std::ranges::move(context_.cell.cold_state->timers.suspend_all_but({}),
                       std::back_inserter(timers_));
-    if (migration_->was_awake || !timers_.empty()) {
+    if (migration_->was_active || !timers_.empty()) {
         commands_.push_back({GrainControl::activate});
     }
     lookup_.emplace(

@@ -45,7 +45,7 @@ void Scheduler::start_thread(Worker& worker)
 
 bool Scheduler::replace(Worker& worker)
 {
-    if (!workers_.has_room() || !worker.retire()) {
+    if (!workers_.has_capacity() || !worker.retire()) {
         return false;
     }
     active_.fetch_add(1, std::memory_order_seq_cst);

@@ -31,7 +31,7 @@ public:
         places_ = std::make_unique<Worker*[]>(count + max_spares);
         limit_ = count + max_spares;
     }
-    bool has_room() const noexcept { return size() < limit_; }
+    bool has_capacity() const noexcept { return size() < limit_; }
     Worker& add(Scheduler& scheduler)
     {
         std::size_t const number = size();

@@ -13,8 +13,8 @@ namespace janus::detail {
 
 class BusyPoll {
 public:
-    // Calls `poll(goes_on)`, which must spin while `goes_on()` is true and return whether it found
-    // something. Returns that result, or false while backing off.
+    // Calls `poll(keep_polling)`, which must spin while `keep_polling()` is true and return whether
+    // it found something. Returns that result, or false while backing off.
     template <class Poll> bool with(Poll poll)
     {
         if (to_skip_ != 0) {
@@ -33,8 +33,8 @@ public:
 
     template <class Condition> bool until(Condition holds)
     {
-        return with([&](auto goes_on) {
-            while (!holds() && goes_on()) {
+        return with([&](auto keep_polling) {
+            while (!holds() && keep_polling()) {
             }
             return holds();
         });

@@ -165,7 +165,7 @@ void SimNetwork::end(std::shared_ptr<Pipe> const& pipe)
 
 void SimNetwork::send(std::shared_ptr<Pipe> const& pipe, std::string piece)
 {
-    pipe->under_way += piece.size();
+    pipe->in_flight += piece.size();
     pipe->last_due = std::max(pipe->last_due, timeline_.now() + delay());
     timeline_.at(pipe->last_due, pipe->to, [this, pipe, piece = std::move(piece)] {
         if (!pipe->is_unread && (!pipe->broken || piece.empty())) {
@@ -184,7 +184,7 @@ void SimNetwork::deliver(std::shared_ptr<Pipe> const& pipe)
         if (pipe->unsent() != 0) {
             notify_sent(pipe);
         }
-        pipe->under_way -= piece.size();
+        pipe->in_flight -= piece.size();
         // Copy the callback, because it may close the stream and thereby destroy itself.
         auto const reader = pipe->reader;
         reader(piece);

@@ -59,14 +59,14 @@ private:
         bool broken = false; // it was reset, and bytes in transit are lost
         bool is_paused = false;
         bool is_unread = false; // the reader has closed it
-        std::size_t under_way = 0;
+        std::size_t in_flight = 0;
         std::function<void()> all_sent{};
         std::weak_ptr<Pipe> back{};
 
         std::size_t unsent() const
         {
             constexpr std::size_t window = std::size_t{256} << 10;
-            return broken || is_unread ? 0 : under_way - std::min(under_way, window);
+            return broken || is_unread ? 0 : in_flight - std::min(in_flight, window);
         }
     };
 

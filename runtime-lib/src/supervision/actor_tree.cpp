@@ -24,7 +24,7 @@ constexpr std::size_t max_unsupervised_lines = 1'000;
 std::string_view state_of(Phase phase)
 {
     switch (phase) {
-    case Phase::asleep:
+    case Phase::inactive:
         return "asleep";
     case Phase::down:
         return "down";

@@ -157,7 +157,7 @@ Turn SupervisorBody::begin()
     if (SimulationObserver* const sim_observer = cell().runtime->sim_observer()) {
         show_rules(*sim_observer, intensity);
     }
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 ChildRecord& SupervisorBody::add_child(ChildSpec spec, std::size_t position)
@@ -262,7 +262,7 @@ Turn SupervisorBody::advance()
     remove_ended_members();
     update_pending();
     arm_timer();
-    return Turn::goes_on;
+    return Turn::continues;
 }
 
 bool SupervisorBody::has_group() const noexcept

@@ -20,11 +20,11 @@ Turn SupervisorBody::handle(std::unique_ptr<Signal> signal)
     using What = Signal::Kind;
     if (signal->to.generation != cell().generation.load(std::memory_order_relaxed)) {
         refuse_signal(*signal);
-        return Turn::goes_on;
+        return Turn::continues;
     }
     if (!begun_) {
         early_signals_.push_back(std::move(signal));
-        return Turn::goes_on;
+        return Turn::continues;
     }
     dirty_ = true;
     switch (signal->kind) {
@@ -32,21 +32,21 @@ Turn SupervisorBody::handle(std::unique_ptr<Signal> signal)
         if (ChildRecord* const child = find(signal->from)) {
             child_started(*child);
         }
-        return Turn::goes_on;
+        return Turn::continues;
     case What::exited:
         if (ChildRecord* const child = find(signal->from)) {
             child_exited(*child, signal->reason);
         }
-        return Turn::goes_on;
+        return Turn::continues;
     case What::stop:
     case What::halt:
         trace(TraceEvent::Kind::stop_ordered, nullptr, &signal->reason);
         begin_stopping(signal->reason);
-        return Turn::goes_on;
+        return Turn::continues;
     case What::kill:
     case What::exit:
         if (signal->kind == What::exit && !signal->reason.is_abnormal()) {
-            return Turn::goes_on;
+            return Turn::continues;
         }
         trace(TraceEvent::Kind::supervisor_ended, nullptr, &signal->reason);
         kill_children();
@@ -55,7 +55,7 @@ Turn SupervisorBody::handle(std::unique_ptr<Signal> signal)
         for (auto const& child : children_) {
             announce_stop_of(*child);
         }
-        return Turn::goes_on;
+        return Turn::continues;
     default:
         return handle_common_signal(cell(), std::move(signal));
     }

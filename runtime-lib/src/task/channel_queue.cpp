@@ -159,15 +159,15 @@ OneOperation::Wait::Wait(ChannelShare const& on, bool sends, void* slot, std::so
                                           std::source_location where)
 {
     Cell& cell = this_thread().cell != nullptr ? *this_thread().cell : current_cell();
-    bool const goes_on = may_continue(cell);
-    if (!goes_on && must_cancel(cell)) {
+    bool const can_continue = may_continue(cell);
+    if (!can_continue && must_cancel(cell)) {
         wait_.emplace(channel, sends, slot, where);
         return;
     }
     ChannelQueue& queue = *channel;
     LockGuard const guard(queue.lock_);
     bool const is_done = queue.attempt_locked(sends, slot);
-    if (is_done && goes_on) {
+    if (is_done && can_continue) {
         return;
     }
     Selection& selection = wait_.emplace(channel, sends, slot, where).selection;

@@ -232,7 +232,7 @@ inline janus::Task<> Probe::on_Pass(janus::ActorRef<ProbeMsg> next, std::int64_t
 inline janus::Task<> Probe::on_Flood(janus::ActorRef<ProbeMsg> to, std::int64_t many)
 {
     for (std::int64_t i = 0; i < many; ++i) {
-        auto sending = to.send_when_room(ProbeMsg::Put{i});
+        auto sending = to.send_when_ready(ProbeMsg::Put{i});
         co_await sending;
     }
 }

@@ -165,7 +165,7 @@ private:
                 std::size_t const moved = random_.next() % (grains + (relays_ ? 1 : 0));
                 sim_.world.member(node).placement().host.tell(
                     janus::grain<Tally>(moved == grains ? listener : moved).address(),
-                    {.kind = janus::detail::GrainControl::move, .node = 1 + random_.next() % 3});
+                    {.kind = janus::detail::GrainControl::migrate, .node = 1 + random_.next() % 3});
             }
             for (std::uint64_t more = writes ? random_.next() % 12 : 0; more > 0; --more) {
                 ++sent_[key];

@@ -53,7 +53,7 @@ struct Stage {
         for (; messages > 0; --messages) {
             ++part->sent;
             part->next->most_waiting = std::max(part->next->most_waiting, ++part->next->waiting);
-            auto sending = part->to.send_when_room(1);
+            auto sending = part->to.send_when_ready(1);
             co_await sending;
         }
     }

@@ -83,7 +83,7 @@ private:
             auto& [many, reply] = janus::as<TextMsg::Flood>(message);
             auto self = janus::self<Keeper>();
             for (std::int64_t i = 0; i < many; ++i) {
-                auto sending = self.send_when_room(TextMsg::Keep{"x"});
+                auto sending = self.send_when_ready(TextMsg::Keep{"x"});
                 co_await sending;
             }
             reply.send(many);
@@ -137,7 +137,7 @@ template <MailboxPolicy policy> janus::Task<> send_ten(Notes* notes)
     janus::Task<janus::ActorRef<TextMsg>> making = busy_keeper<policy>(notes);
     janus::ActorRef<TextMsg> keeper = co_await making;
     for (int i = 0; i < 10; ++i) {
-        auto sending = keeper.send_when_room(TextMsg::Keep{janus::to_text(i)});
+        auto sending = keeper.send_when_ready(TextMsg::Keep{janus::to_text(i)});
         co_await sending;
     }
     notes->push_back("sent");

@@ -67,7 +67,7 @@ janus::Task<> ask_often(janus::ActorRef<ProbeMsg> actor, int times)
 janus::Task<> flood(janus::ActorRef<ProbeMsg> actor, std::int64_t messages)
 {
     for (std::int64_t i = 0; i < messages; ++i) {
-        auto sending = actor.send_when_room(ProbeMsg::Put{i});
+        auto sending = actor.send_when_ready(ProbeMsg::Put{i});
         co_await sending;
     }
     auto asking = actor.ask(ProbeMsg::Take{});

@@ -309,7 +309,7 @@ cpp::Expr Intrinsics::send(Expr& expression)
         return cpp::method(parts[0], "try_send", {parts[1]});
     if (!made.in_loop)
         return cpp::method(parts[0], "send", {parts[1]});
-    return parts_.calls.awaited(cpp::method(parts[0], "send_when_room", {parts[1]}), "auto",
+    return parts_.calls.awaited(cpp::method(parts[0], "send_when_ready", {parts[1]}), "auto",
                                 {temporary_name(name_hint(*made.arguments[1]), "send")},
                                 expression.type, {});
 }

@@ -33,9 +33,10 @@ void Regions::leave(cpp::Expr value)
     go_to_end(region);
 }
 
-void Regions::record_exit(Region& region, cpp::Expr way)
+void Regions::record_exit(Region& region, cpp::Expr exit_number)
 {
-    add(cpp::expression(cpp::method(cpp::name(region.leaving), "take_way", {std::move(way)})));
+    add(cpp::expression(
+        cpp::method(cpp::name(region.leaving), "record_exit", {std::move(exit_number)})));
     go_to_end(region);
 }
 
@@ -55,13 +56,13 @@ bool Regions::leave_loop(Jump const& jump)
         if (body_.loop_stack[at] == jump.loop)
             return false;
     }
-    std::size_t way = 0;
-    while (way < region.jumps.size() &&
-           (region.jumps[way].loop != jump.loop || region.jumps[way].kind != jump.kind))
-        ++way;
-    if (way == region.jumps.size())
+    std::size_t exit_number = 0;
+    while (exit_number < region.jumps.size() && (region.jumps[exit_number].loop != jump.loop ||
+                                                 region.jumps[exit_number].kind != jump.kind))
+        ++exit_number;
+    if (exit_number == region.jumps.size())
         region.jumps.push_back(jump);
-    record_exit(region, cpp::literal(std::to_string(way + 2), cpp::Literal::number));
+    record_exit(region, cpp::literal(std::to_string(exit_number + 2), cpp::Literal::number));
     return true;
 }
 
@@ -97,8 +98,9 @@ void Regions::dispatch_exits(Region const& region, bool ends)
 {
     cpp::Expr const leaving = cpp::name(region.leaving);
     add(cpp::expression(cpp::method(leaving, "rethrow", {})));
-    auto const branch = [&](cpp::Expr way, auto const& go) {
-        cpp::Expr const is_it = cpp::binary("==", cpp::method(leaving, "way", {}), std::move(way));
+    auto const branch = [&](cpp::Expr exit_number, auto const& go) {
+        cpp::Expr const is_it =
+            cpp::binary("==", cpp::method(leaving, "way", {}), std::move(exit_number));
         add(cpp::if_(is_it, collected(go)));
     };
     for (std::size_t at = 0; at < region.jumps.size(); ++at) {

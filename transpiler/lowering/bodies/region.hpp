@@ -34,7 +34,7 @@ private:
         std::vector<semantics::Jump> jumps; // the exits with the numbers 2, 3, …
     };
 
-    void record_exit(Region& region, cpp::Expr way);
+    void record_exit(Region& region, cpp::Expr exit_number);
     void go_to_end(Region& region);
     /// Declares the variable that records how the following block is left.
     void open_region();

@@ -31,13 +31,13 @@ public:
     /// Records the current exception. Call it in a `catch (...)`.
     void fail() noexcept { failure_ = std::current_exception(); }
     /// Records the number of an early exit, which must not be 0.
-    void take_way(int way) noexcept { way_ = way; }
+    void record_exit(int exit_number) noexcept { exit_number_ = exit_number; }
     /// Returns the number of the recorded exit, or 0 if there is none.
-    int way() const noexcept { return way_; }
+    int exit_number() const noexcept { return exit_number_; }
     /// Returns whether an exception is recorded.
     bool failed() const noexcept { return failure_ != nullptr; }
     /// Returns whether the block was left before its end, by a jump or an exception.
-    bool is_early() const noexcept { return way_ != 0 || failed(); }
+    bool is_early() const noexcept { return exit_number_ != 0 || failed(); }
     /// Returns the recorded exception, or null.
     std::exception_ptr const& failure() const noexcept { return failure_; }
     /// Replaces the exception. Null also clears the recorded exit.
@@ -45,7 +45,7 @@ public:
     {
         failure_ = std::move(failure);
         if (failure_ == nullptr) {
-            way_ = 0;
+            exit_number_ = 0;
         }
     }
     /// Throws and clears the recorded exception, if there is one.
@@ -58,7 +58,7 @@ public:
 
 private:
     std::exception_ptr failure_;
-    int way_ = 0;
+    int exit_number_ = 0;
 };
 
 /// Used by generated code. A `BlockExit` that can also hold the function's return value.
@@ -67,12 +67,12 @@ public:
     using Value = std::conditional_t<std::is_void_v<R>, Unit, R>;
 
     /// Records `return value`.
-    void give(Value value)
+    void record_return(Value value)
     {
         value_.emplace(std::move(value));
-        take_way(by_return);
+        record_exit(by_return);
     }
-    /// Returns the value that `give` has recorded.
+    /// Returns the value that `record_return` has recorded.
     Value take() { return *std::move(value_); }
     /// Returns whether the block was left by an exception or by returning an error.
     bool is_error() const

@@ -39,28 +39,28 @@ OrderCheck::Stamp OrderCheck::stamp_of(Envelope const& envelope, NodeId here,
 void OrderCheck::departs(Crossing const& message)
 {
     std::string const receiver = receiver_name(message.receiver, message.to);
-    under_way_[{message.from, message.to, receiver}].push_back(
+    in_flight_[{message.from, message.to, receiver}].push_back(
         {std::hash<std::string_view>()(message.bytes),
          stamp_of(message.envelope, message.from, receiver), verdict_.now()});
 }
 
 std::optional<std::int64_t> OrderCheck::arrives(Crossing const& message)
 {
-    auto const way =
-        under_way_.find({message.from, message.to, receiver_name(message.receiver, message.to)});
-    if (way == under_way_.end()) {
+    auto const link =
+        in_flight_.find({message.from, message.to, receiver_name(message.receiver, message.to)});
+    if (link == in_flight_.end()) {
         return {};
     }
     // Earlier messages are discarded. Either they were refused, or this message has overtaken them,
     // in which case they are reported when they arrive.
-    std::list<UnderWay>& sent = way->second;
+    std::list<InFlight>& sent = link->second;
     auto const found =
-        std::ranges::find(sent, std::hash<std::string_view>()(message.bytes), &UnderWay::hash);
+        std::ranges::find(sent, std::hash<std::string_view>()(message.bytes), &InFlight::hash);
     if (found == sent.end()) {
         verdict_.record_violation(text_of(message.envelope) + " has arrived twice or out of order");
         return {};
     }
-    UnderWay const arrived = *found;
+    InFlight const arrived = *found;
     sent.erase(sent.begin(), std::next(found));
     if (message.delay <= 0) { // a timer is ordered only when it fires
         stamps_[&message.envelope] = arrived.stamp;

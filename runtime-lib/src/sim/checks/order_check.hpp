@@ -37,7 +37,7 @@ private:
         std::uint64_t* last_taken = nullptr;
         std::uint64_t serial = 0;
     };
-    struct UnderWay {
+    struct InFlight {
         std::size_t hash;
         Stamp stamp;
         std::int64_t left;
@@ -50,7 +50,7 @@ private:
     std::uint64_t serial_ = 0;
     std::unordered_map<Envelope const*, Stamp> stamps_;
     std::map<std::pair<NodeId, std::string>, std::uint64_t> last_taken_;
-    std::map<std::tuple<NodeId, NodeId, std::string>, std::list<UnderWay>> under_way_;
+    std::map<std::tuple<NodeId, NodeId, std::string>, std::list<InFlight>> in_flight_;
 };
 
 } // namespace janus::detail

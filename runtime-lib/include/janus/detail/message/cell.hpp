@@ -60,7 +60,7 @@ struct MessageWaiter : Waiter {
 };
 
 enum class Phase : std::uint8_t {
-    asleep,
+    inactive,
     down,
     starting,
     running,
@@ -72,7 +72,7 @@ enum class Phase : std::uint8_t {
 
 // Names what ends the actor at shutdown. The system itself stops actors without an owner, youngest
 // first. The cell of a `peer` forwards to all actors of another node.
-enum class Owner : std::uint8_t { nobody, function, supervisor, grain, peer };
+enum class Owner : std::uint8_t { none, function, supervisor, grain, peer };
 
 // Flags that relate a cell to `cluster.idle()`.
 enum Idleness : std::uint8_t {
@@ -93,7 +93,7 @@ struct alignas(64) CellFront {
     std::atomic<std::uint8_t> idleness{0};
     // Set if senders wait for capacity, or if the oldest messages must be dropped.
     std::atomic<bool> backpressure{false};
-    std::atomic<Owner> owner{Owner::nobody};
+    std::atomic<Owner> owner{Owner::none};
     Runtime* runtime = nullptr;
     // The time of the planned restart while the actor is down, or 0. Negative values encode
     // `near_end`.

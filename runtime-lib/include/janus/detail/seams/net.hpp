@@ -27,8 +27,8 @@ public:
     // earlier. An empty piece marks the end of the stream.
     virtual void read(Received received) = 0;
     virtual void write(std::string_view bytes) = 0;
-    // Busy-polls while `goes_on()` is true, to avoid a thread wake-up. If a piece arrives in that
-    // time, `received` runs on the calling thread.
+    // Busy-polls while `keep_polling()` is true, to avoid a thread wake-up. If a piece arrives in
+    // that time, `received` runs on the calling thread.
     virtual bool poll(std::function<bool()> const& /* goes_on */) { return false; }
 
     // -- flow control
