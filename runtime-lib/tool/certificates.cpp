@@ -73,7 +73,7 @@ void save(Identity const& identity, std::string const& path)
     with_file(path + ".pem.new", "w",
               [&](std::FILE* file) { return PEM_write_X509(file, identity.certificate.get()); });
     for (char const* const ending : {".key", ".pem"}) {
-        std::filesystem::rename(path + ending + ".new", path + ending);
+        std::filesystem::rename(fmt::format("{}{}.new", path, ending), path + ending);
     }
 }
 

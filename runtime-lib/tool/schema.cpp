@@ -71,7 +71,7 @@ std::string Type::name() const
     }
     std::string const count = form() == "array" ? std::to_string(length()) + ' ' : "";
     return form() == "option" ? '?' + element().name()
-           : is_sequence()    ? form() + " of " + count + element().name()
+           : is_sequence()    ? fmt::format("{} of {}{}", form(), count, element().name())
                               : form();
 }
 

@@ -41,7 +41,8 @@ public:
             found.push_back(
                 {false, place, fmt::format("{}, which holds more{}", change, no_rollback)});
         } else {
-            found.push_back({true, place, change + "; raise @revision and write a `migrate`"});
+            found.push_back(
+                {true, place, fmt::format("{}; raise @revision and write a `migrate`", change)});
         }
     }
 
@@ -161,9 +162,9 @@ void compare_grains(Schema const& before, Schema const& now, std::vector<Differe
     state.compare(name, before.state(), now.state());
     for (Difference& one : state.found) {
         if (migrates && std::exchange(one.loses_data, false)) {
-            one.text = one.text.substr(0, one.text.find(';')) +
-                       "; only what `migrate` takes over is kept, and the old version refuses a "
-                       "migrated state";
+            one.text = fmt::format("{}; only what `migrate` takes over is kept, and the old "
+                                   "version refuses a migrated state",
+                                   one.text.substr(0, one.text.find(';')));
         }
         all.push_back(one);
     }

@@ -5,6 +5,8 @@
 #include <tuple>
 #include <utility>
 
+#include <fmt/format.h>
+
 namespace janus::diagnostics {
 
 namespace {
@@ -29,7 +31,7 @@ void shorten(std::string& text)
     while (tail < text.size() && inside(tail)) {
         ++tail;
     }
-    text = text.substr(0, head) + "…" + text.substr(tail);
+    text = fmt::format("{}…{}", text.substr(0, head), text.substr(tail));
 }
 
 } // namespace

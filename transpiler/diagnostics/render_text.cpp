@@ -52,8 +52,8 @@ void append_source_line(std::string& out, source::SourceFile const& file, source
     std::string const padding(display_width(excerpt.before), ' ');
     std::string const carets(std::max<std::size_t>(display_width(excerpt.marked), 1), '^');
     out += beside + "|\n";
-    out += number + "| " + excerpt.before + excerpt.marked + excerpt.after + "\n";
-    out += beside + "| " + padding + carets + "\n";
+    out += fmt::format("{}| {}{}{}\n", number, excerpt.before, excerpt.marked, excerpt.after);
+    out += fmt::format("{}| {}{}\n", beside, padding, carets);
 }
 
 } // namespace

@@ -1,5 +1,7 @@
 #include "emit/class_text.hpp"
 
+#include <fmt/format.h>
+
 #include "emit/declaration_text.hpp"
 #include "emit/expression_layout.hpp"
 #include "emit/statement_text.hpp"
@@ -22,9 +24,9 @@ std::string constructor_text(std::string const& name, std::vector<cpp::Parameter
         items.push_back(parameter_text(parameter));
     std::string initials;
     for (cpp::Field const& member : members)
-        initials += (initials.empty() ? "" : ", ") + member.name + "(" +
-                    expression_text(*member.initial) + ")";
-    std::string const head = (parameters.size() == 1 ? "explicit " : "") + name + "(";
+        initials += fmt::format("{}{}({})", initials.empty() ? "" : ", ", member.name,
+                                expression_text(*member.initial));
+    std::string const head = fmt::format("{}{}(", parameters.size() == 1 ? "explicit " : "", name);
     std::string text = list_text(head, items, ")", 4);
     bool const fits =
         text.find('\n') + initials.size() + 10 < 96 && text.find('\n') + 1 == text.size();
@@ -69,10 +71,10 @@ std::string names_text(std::string const& name, std::vector<std::string> const& 
 {
     std::vector<std::string> items;
     for (std::string const& one : names)
-        items.push_back("\"" + one + "\"");
-    return list_text("static constexpr std::array<std::string_view, " +
-                         std::to_string(items.size()) + "> " + name + "{",
-                     items, "};", 4);
+        items.push_back(fmt::format("\"{}\"", one));
+    return list_text(
+        fmt::format("static constexpr std::array<std::string_view, {}> {}{{", items.size(), name),
+        items, "};", 4);
 }
 
 /// Returns each name as a literal like `"shop.Cart"`. A generic grain adds its type arguments.
@@ -83,8 +85,9 @@ std::vector<std::string> stored_names(cpp::Actor const& actor,
     for (std::string const& name : names) {
         std::string const& arguments = actor.template_arguments; // "<T>"
         bool const generic = actor.grain && !arguments.empty();
-        spelled.push_back(generic ? "janus::generic_name<\"" + name + "\", " + arguments.substr(1)
-                                  : "\"" + name + "\"");
+        spelled.push_back(
+            generic ? fmt::format("janus::generic_name<\"{}\", {}", name, arguments.substr(1))
+                    : fmt::format("\"{}\"", name));
     }
     return spelled;
 }
@@ -108,7 +111,8 @@ std::string session_fields(std::vector<cpp::Field> const& state)
 std::string actor_class_text(cpp::Actor const& actor)
 {
     std::string open = block(constructor_text(actor.name, actor.parameters, actor.constants));
-    open += "janus::Behaviour run(janus::Mailbox<" + actor.message + ">& " + actor.inbox + ");\n";
+    open +=
+        fmt::format("janus::Behaviour run(janus::Mailbox<{}>& {});\n", actor.message, actor.inbox);
     for (cpp::Function const& hook : actor.hooks)
         open += signature_text(hook, false, ";", 4);
     if (std::string const stored = stored_text(actor.state); actor.durable && stored.empty())
@@ -132,7 +136,7 @@ std::string grain_type_text(cpp::Actor const& actor)
 {
     if (!actor.grain || !actor.template_head.empty())
         return {};
-    return "template struct janus::grain_table<" + actor.qualified + ">;\n";
+    return fmt::format("template struct janus::grain_table<{}>;\n", actor.qualified);
 }
 
 std::string actor_traits_text(cpp::Actor const& actor)
@@ -141,15 +145,14 @@ std::string actor_traits_text(cpp::Actor const& actor)
     if (actor.grain) {
         facts += "static constexpr bool grain = true;\n";
         facts += "static constexpr bool hibernates = true;\n";
-        facts += "using key = std::tuple<" + actor.key + ">;\n";
-        facts += "static constexpr std::uint32_t revision = " + actor.revision + ";\n";
+        facts += fmt::format("using key = std::tuple<{}>;\n", actor.key);
+        facts += fmt::format("static constexpr std::uint32_t revision = {};\n", actor.revision);
         if (!actor.persist.empty())
-            facts += "static constexpr janus::Persist persist = janus::Persist::" + actor.persist +
-                     ";\n";
+            facts += fmt::format("static constexpr janus::Persist persist = janus::Persist::{};\n",
+                                 actor.persist);
         if (!actor.persist_interval_ms.empty())
-            facts +=
-                "static constexpr std::int64_t persist_interval_ms = " + actor.persist_interval_ms +
-                ";\n";
+            facts += fmt::format("static constexpr std::int64_t persist_interval_ms = {};\n",
+                                 actor.persist_interval_ms);
         if (actor.refuses_unknown)
             facts += "static constexpr janus::Unknown evolve = janus::Unknown::refuse;\n";
         if (!actor.former_names.empty())
@@ -163,7 +166,7 @@ std::string actor_traits_text(cpp::Actor const& actor)
         facts +=
             list_text("static constexpr janus::MailboxOptions mailbox{", actor.mailbox, "};", 4);
     if (!actor.reductions.empty())
-        facts += "static constexpr std::uint32_t reductions = " + actor.reductions + ";\n";
+        facts += fmt::format("static constexpr std::uint32_t reductions = {};\n", actor.reductions);
     if (actor.shares_variables)
         facts += "static constexpr bool shares_variables = true;\n";
     if (!actor.pledges.empty())
@@ -176,7 +179,8 @@ std::string actor_traits_text(cpp::Actor const& actor)
     if (actor.has_transient)
         facts += "static constexpr bool has_transient = true;\n";
     if (!actor.idle_timeout_ms.empty())
-        facts += "static constexpr std::int64_t idle_timeout_ms = " + actor.idle_timeout_ms + ";\n";
+        facts += fmt::format("static constexpr std::int64_t idle_timeout_ms = {};\n",
+                             actor.idle_timeout_ms);
     std::string const head = actor.template_head.empty() ? "template <>" : actor.template_head;
     return render("actor_traits.hpp.in", {{"template", head},
                                           {"type", actor.qualified + actor.template_arguments},
@@ -238,7 +242,7 @@ std::string supervisor_children_text(cpp::Supervisor const& supervisor)
         std::string text = wrapped_text("", child.value, ",", 8);
         if (!child.trailing.empty()) {
             text.pop_back();
-            text += "  " + child.trailing + "\n";
+            text += fmt::format("  {}\n", child.trailing);
         }
         children += text;
     }

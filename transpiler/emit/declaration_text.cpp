@@ -1,5 +1,7 @@
 #include "emit/declaration_text.hpp"
 
+#include <fmt/format.h>
+
 #include "emit/expression_layout.hpp"
 
 namespace janus::emit {
@@ -69,7 +71,7 @@ std::string wrapped_text(std::string_view head, cpp::Expr const& value, std::str
 std::string member_text(std::string const& type, std::string const& name, cpp::Expr const* initial,
                         std::size_t indent)
 {
-    std::string const head = type + " " + name;
+    std::string const head = fmt::format("{} {}", type, name);
     if (!initial)
         return head + ";\n";
     std::string const plain = type.ends_with(" const") ? type.substr(0, type.size() - 6) : type;

@@ -25,8 +25,8 @@ std::string in_namespace(std::string const& name_space, std::string const& conte
 {
     if (content.empty())
         return {};
-    return "namespace " + name_space + " {\n\n" + content + "\n}  // namespace " + name_space +
-           "\n";
+    return fmt::format("namespace {} {{\n\n{}\n}}  // namespace {}\n", name_space, content,
+                       name_space);
 }
 
 void append(std::string& text, std::string const& more)
@@ -117,8 +117,9 @@ void template_bodies(Writer& writer, cpp::Unit const& unit)
         if (!function.in_header)
             continue;
         separate();
-        writer.function(function.template_head + "\n" + signature_text(function, true, "", 0),
-                        function.body, function.written);
+        writer.function(
+            fmt::format("{}\n{}", function.template_head, signature_text(function, true, "", 0)),
+            function.body, function.written);
     }
 }
 
@@ -166,7 +167,7 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
     append(body, in_namespace(unit.name_space, declarations));
     append(body, traits);
     for (std::string const& include : unit.late_includes)
-        append(body, "#include <" + include + ".jan.hpp>\n");
+        append(body, fmt::format("#include <{}.jan.hpp>\n", include));
 
     Writer writer(sources, lines);
     template_bodies(writer, unit);
@@ -174,11 +175,11 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
     append(body, in_namespace(unit.name_space, bodies));
     std::string includes = runtime_includes(body);
     if (!unit.foreign_declarations.empty())
-        includes += "\n" + lines_text(unit.foreign_declarations) + "\n";
+        includes += fmt::format("\n{}\n", lines_text(unit.foreign_declarations));
     for (std::string const& include : unit.includes)
-        includes += "#include <" + include + ".jan.hpp>\n";
+        includes += fmt::format("#include <{}.jan.hpp>\n", include);
     for (std::string const& include : unit.foreign_headers)
-        includes += "#include \"" + include + "\"\n";
+        includes += fmt::format("#include \"{}\"\n", include);
 
     HeaderText made;
     made.text = render("header.hpp.in", {{"version", std::string(version)},

@@ -31,7 +31,7 @@ std::string pointer_text(cpp::ImplMethod const& method)
     for (cpp::Parameter const& parameter : signature.parameters)
         types.push_back(parameter.type);
     std::string const head =
-        signature.template_head.empty() ? "" : "    " + signature.template_head + "\n";
+        signature.template_head.empty() ? "" : fmt::format("    {}\n", signature.template_head);
     if (method.form == cpp::ImplMethod::Form::returning_unit)
         return head + "    " +
                list_text("static constexpr janus::ReturningUnit<", types,

@@ -5,6 +5,8 @@
 #include <cctype>
 #include <set>
 
+#include <fmt/format.h>
+
 namespace janus::emit {
 namespace {
 
@@ -100,7 +102,7 @@ std::string runtime_includes(std::string_view text, std::string_view included)
     std::set<std::string_view> const names = names_in(text);
     std::string lines;
     for (Header const& header : headers) {
-        std::string const line = "#include <janus/" + std::string(header.path) + ">\n";
+        std::string const line = fmt::format("#include <janus/{}>\n", header.path);
         if (included.find(line) == included.npos &&
             std::any_of(names.begin(), names.end(),
                         [&](std::string_view name) { return has(header, name); }))

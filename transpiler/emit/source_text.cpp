@@ -9,6 +9,8 @@
 
 #include <utility>
 
+#include <fmt/format.h>
+
 namespace janus::emit {
 
 namespace cpp = lowering::cpp;
@@ -35,7 +37,7 @@ void define(Writer& writer, cpp::Actor const& actor)
 void define(Writer& writer, cpp::Supervisor const& supervisor)
 {
     writer.blank();
-    writer.text(lines_text(supervisor.comments) + "// " + supervisor.section + "\n");
+    writer.text(fmt::format("{}// {}\n", lines_text(supervisor.comments), supervisor.section));
     writer.text(supervisor_children_text(supervisor));
     for (cpp::Function const& function : supervisor.functions)
         define(writer, function);
@@ -46,9 +48,9 @@ std::string tests_text(cpp::Unit const& unit, std::string const& source_name)
 {
     std::string tests;
     for (cpp::Test const& test : unit.tests)
-        tests += "        janus::test_case(" + lowering::quoted(test.title) + ", " +
-                 lowering::quoted(source_name) + ", " + std::to_string(test.line) + ", &" +
-                 test.function + "),\n";
+        tests += fmt::format("        janus::test_case({}, {}, {}, &{}),\n",
+                             lowering::quoted(test.title), lowering::quoted(source_name), test.line,
+                             test.function);
     return render("tests.cpp.in", {{"namespace", unit.name_space},
                                    {"number", std::to_string(unit.number)},
                                    {"tests", tests}});
@@ -98,7 +100,7 @@ std::string tables_text(cpp::Unit const& unit)
 std::string source_head(std::string includes, cpp::Unit const& unit, std::string_view version)
 {
     for (std::string const& include : unit.source_includes)
-        includes += "#include <" + include + ".jan.hpp>\n";
+        includes += fmt::format("#include <{}.jan.hpp>\n", include);
     return render("source.cpp.in", {{"version", std::string(version)},
                                     {"source", unit.module_path + ".jan"},
                                     {"header", unit.module_path + ".jan.hpp"},
@@ -111,8 +113,7 @@ std::string header_lines_text(cpp::Unit const& unit, std::string const& source_n
     std::string pairs;
     std::size_t columns = 0;
     for (MarkedLine const& line : lines) {
-        std::string const one =
-            "{" + std::to_string(line.header) + ", " + std::to_string(line.source) + "},";
+        std::string const one = fmt::format("{{{}, {}}},", line.header, line.source);
         bool const fits = columns + one.size() < 90;
         if (!pairs.empty())
             pairs += fits ? " " : "\n";
@@ -132,7 +133,7 @@ void define_actor(Writer& writer, cpp::Actor const& actor)
 {
     writer.blank();
     if (actor.template_head.empty())
-        writer.text(lines_text(actor.comments) + "// " + actor.section + "\n");
+        writer.text(fmt::format("{}// {}\n", lines_text(actor.comments), actor.section));
     writer.text(actor_run_text(actor));
     for (cpp::Function const& hook : actor.hooks)
         define(writer, hook);
@@ -217,7 +218,9 @@ std::string tables_source_text(cpp::Unit const& unit, HeaderText const& header,
     std::string const tables = tables_text(unit);
     return tables.empty()
                ? tables
-               : source_head(runtime_includes(tables, header.text), unit, version) + "\n" + tables;
+               : fmt::format("{}\n{}",
+                             source_head(runtime_includes(tables, header.text), unit, version),
+                             tables);
 }
 
 } // namespace janus::emit

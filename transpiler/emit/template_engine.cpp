@@ -4,6 +4,8 @@
 
 #include <stdexcept>
 
+#include <fmt/format.h>
+
 namespace janus::emit {
 namespace {
 
@@ -112,7 +114,7 @@ std::string render(std::string_view name, Fields const& fields)
     try {
         return render_text(text, fields);
     } catch (std::logic_error const& problem) {
-        throw std::logic_error(std::string(name) + ": " + problem.what());
+        throw std::logic_error(fmt::format("{}: {}", name, problem.what()));
     }
 }
 

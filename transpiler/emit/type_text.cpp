@@ -7,6 +7,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::emit {
 
 namespace cpp = lowering::cpp;
@@ -28,7 +30,7 @@ std::string default_functions_text(std::vector<cpp::Field> const& fields)
     std::string text;
     for (cpp::Field const& field : fields)
         if (!field.default_function.empty())
-            text += "static " + field.type + " " + field.default_function + "();\n";
+            text += fmt::format("static {} {}();\n", field.type, field.default_function);
     return text;
 }
 
@@ -43,7 +45,7 @@ std::string equality_text(std::string const& name, bool comparable)
 {
     if (!comparable)
         return {};
-    return "friend bool operator==(" + name + " const&, " + name + " const&) = default;";
+    return fmt::format("friend bool operator==({} const&, {} const&) = default;", name, name);
 }
 
 /// Returns `name` with enough underscores that a parameter of that name hides no field.
@@ -62,10 +64,11 @@ std::string late_equality_text(std::string const& name, std::vector<cpp::Field> 
     std::string const right = name_unused_by_fields("right", fields);
     std::string equal;
     for (cpp::Field const& field : fields)
-        equal += (equal.empty() ? "" : " && ") + left + "." + field.name + " == " + right + "." +
-                 field.name;
-    return "template <std::same_as<" + name + "> Same>\nfriend bool operator==(Same const& " +
-           left + ", Same const& " + right + ")\n{\n    return " + equal + ";\n}";
+        equal += fmt::format("{}{}.{} == {}.{}", equal.empty() ? "" : " && ", left, field.name,
+                             right, field.name);
+    return fmt::format("template <std::same_as<{}> Same>\nfriend bool operator==(Same const& {}, "
+                       "Same const& {})\n{{\n    return {};\n}}",
+                       name, left, right, equal);
 }
 
 /// Operators declared beside the type are found by argument-dependent lookup.
@@ -73,9 +76,9 @@ std::string own_equality_text(std::string const& name, std::vector<cpp::Field> c
 {
     std::string const left = name_unused_by_fields("left", fields);
     std::string const right = name_unused_by_fields("right", fields);
-    return "template <std::same_as<" + name + "> Same>\nfriend bool operator==(Same const& " +
-           left + ", Same const& " + right + ")\n{\n    return janus_equal(" + left + ", " + right +
-           ");\n}";
+    return fmt::format("template <std::same_as<{}> Same>\nfriend bool operator==(Same const& {}, "
+                       "Same const& {})\n{{\n    return janus_equal({}, {});\n}}",
+                       name, left, right, left, right);
 }
 
 std::string equality_text(std::string const& name, std::vector<cpp::Field> const& fields,
@@ -116,7 +119,8 @@ std::string reply_member(cpp::DataType const& type, cpp::Case const& one)
 {
     if (type.template_head.empty() || one.reply_field.empty())
         return {};
-    return "static constexpr auto reply_pointer = &" + one.name + "::" + one.reply_field + ";\n";
+    return fmt::format("static constexpr auto reply_pointer = &{}::{};\n", one.name,
+                       one.reply_field);
 }
 
 /// Returns the declarator of the variant. If the first case has field defaults, the variant needs
@@ -158,17 +162,17 @@ std::string enum_text(cpp::DataType const& type)
     std::vector<std::string> items;
     bool wide = false;
     for (cpp::Case const& one : type.cases) {
-        items.push_back(one.name + " = " + one.number);
+        items.push_back(fmt::format("{} = {}", one.name, one.number));
         wide = wide || one.number.size() > 9;
     }
     std::string const number = wide ? "std::int64_t" : "std::int32_t";
     return lines_text(type.doc) +
-           list_text("enum class " + type.name + " : " + number + " { ", items, " };", 0);
+           list_text(fmt::format("enum class {} : {} {{ ", type.name, number), items, " };", 0);
 }
 
 std::string quoted_name(std::string const& name)
 {
-    return "\"" + name + "\"";
+    return fmt::format("\"{}\"", name);
 }
 
 /// Returns the list of stored case names, or an empty string if each case uses its own name.
@@ -192,8 +196,9 @@ std::string wire_fact(cpp::DataType const& type)
 {
     if (type.template_head.empty())
         return "static janus::WireMessage const wire;\n";
-    return "static inline janus::WireMessage const wire = janus::wire_message<" + type.qualified +
-           type.template_arguments + ">();\n";
+    return fmt::format(
+        "static inline janus::WireMessage const wire = janus::wire_message<{}{}>();\n",
+        type.qualified, type.template_arguments);
 }
 
 /// Lists the fields that JSON may leave out.
@@ -220,8 +225,8 @@ std::string json_names_fact(cpp::DataType const& type)
     auto const add = [&](std::string const& prefix, auto const& parts) {
         for (auto const& part : parts)
             if (!part.json_name.empty())
-                names.push_back("{" + quoted_name(prefix + part.stored_name) + ", " +
-                                lowering::quoted(part.json_name) + "}");
+                names.push_back(fmt::format("{{{}, {}}}", quoted_name(prefix + part.stored_name),
+                                            lowering::quoted(part.json_name)));
     };
     add("", type.fields);
     add("", type.cases);
@@ -242,18 +247,20 @@ std::string facts_of(cpp::DataType const& type)
     if (type.kind == cpp::DataKind::sum) {
         for (cpp::Case const& one : type.cases)
             items.push_back(quoted_name(one.stored_name));
-        facts += list_text("static constexpr std::array<std::string_view, " + count + "> cases{",
-                           items, "};", 4);
+        facts += list_text(
+            fmt::format("static constexpr std::array<std::string_view, {}> cases{{", count), items,
+            "};", 4);
         facts += stored_cases(type);
         facts += type.message ? wire_fact(type) : "";
     }
     if (type.kind == cpp::DataKind::enumeration) {
         for (cpp::Case const& one : type.cases)
-            items.push_back("{" + type.qualified + "::" + one.name + ", " +
-                            quoted_name(one.stored_name) + "}");
-        facts += list_text("static constexpr std::array<janus::EnumCase<" + type.qualified + ">, " +
-                               count + "> cases{{",
-                           items, "}};", 4);
+            items.push_back(fmt::format("{{{}::{}, {}}}", type.qualified, one.name,
+                                        quoted_name(one.stored_name)));
+        facts +=
+            list_text(fmt::format("static constexpr std::array<janus::EnumCase<{}>, {}> cases{{{{",
+                                  type.qualified, count),
+                      items, "}};", 4);
     }
     return facts + defaults_fact(type) + json_names_fact(type);
 }
@@ -265,13 +272,13 @@ std::string stored_text(std::vector<cpp::Field> const& fields)
     std::string text;
     for (cpp::Field const& field : fields) {
         if (field.stored && !field.stored_as.empty())
-            text += "archive & janus::stored_field(\"" + field.stored_name + "\", " + field.name +
-                    ", \"" + field.stored_as + "\");\n";
+            text += fmt::format("archive & janus::stored_field(\"{}\", {}, \"{}\");\n",
+                                field.stored_name, field.name, field.stored_as);
         else if (field.stored)
-            text += "archive & boost::serialization::make_nvp(\"" + field.stored_name + "\", " +
-                    field.name + ");\n";
+            text += fmt::format("archive & boost::serialization::make_nvp(\"{}\", {});\n",
+                                field.stored_name, field.name);
         else if (field.local)
-            text += "archive & janus::local_field(" + field.name + ");\n";
+            text += fmt::format("archive & janus::local_field({});\n", field.name);
     }
     return text;
 }
@@ -291,15 +298,14 @@ std::string type_text(cpp::DataType const& type)
     case cpp::DataKind::unique: {
         std::string const head = type.template_head.empty() ? "" : type.template_head + "\n";
         std::string const tag = type.name + "_tag";
-        return head + "struct " + tag +
-               " {\n    static constexpr std::string_view name = " + quoted_name(type.stored_name) +
-               ";\n};\n" + lines_text(type.doc) + head + "using " + type.name +
-               " = janus::Unique<" + type.fields[0].type + ", " + tag + type.template_arguments +
-               ">;\n";
+        return fmt::format("{}struct {} {{\n    static constexpr std::string_view name = "
+                           "{};\n}};\n{}{}using {} = janus::Unique<{}, {}{}>;\n",
+                           head, tag, quoted_name(type.stored_name), lines_text(type.doc), head,
+                           type.name, type.fields[0].type, tag, type.template_arguments);
     }
     case cpp::DataKind::forward:
-        return (type.template_head.empty() ? "" : type.template_head + " ") + "struct " +
-               type.name + ";\n";
+        return fmt::format("{}struct {};\n",
+                           type.template_head.empty() ? "" : type.template_head + " ", type.name);
     case cpp::DataKind::trait:
         return trait_text(type);
     }
@@ -322,7 +328,7 @@ std::string type_facts_text(cpp::DataType const& type)
         if (one.reply_field.empty() || !type.template_head.empty())
             continue;
         text += render("reply_field.hpp.in", {{"template", "template <>"},
-                                              {"case", spelled + "::" + one.name},
+                                              {"case", fmt::format("{}::{}", spelled, one.name)},
                                               {"field", one.reply_field}});
     }
     return text;

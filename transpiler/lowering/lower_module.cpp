@@ -14,6 +14,8 @@
 #include <optional>
 #include <utility>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -59,7 +61,7 @@ public:
         unit_.compares = module_.compares;
         unit_.runs_tests = options_.tests && options_.main && module.entry;
         if (module.main && options_.main)
-            unit_.main = unit_.name_space + "::" + module_.names.simple(module.main);
+            unit_.main = fmt::format("{}::{}", unit_.name_space, module_.names.simple(module.main));
         if (!unit_.main.empty() || unit_.runs_tests) {
             std::size_t const slash = module.path.find_last_of('/');
             unit_.program_name =
@@ -73,7 +75,7 @@ private:
     {
         unit_.number = module_.module.file;
         for (Test const& test : module_.module.tests) {
-            function(*test.function, {"// test \"" + std::string(test.title) + "\""});
+            function(*test.function, {fmt::format("// test \"{}\"", test.title)});
             std::uint32_t const line =
                 module_.file ? module_.file->position(test.span.begin).line : 0;
             unit_.tests.push_back(

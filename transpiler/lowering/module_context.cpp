@@ -1,5 +1,7 @@
 #include "lowering/module_context.hpp"
 
+#include <fmt/format.h>
+
 #include "lowering/spelling/names.hpp"
 
 namespace janus::lowering {
@@ -18,14 +20,14 @@ std::string ModuleContext::spell_in(Module const* owner, std::string const& name
 {
     std::string const space = names.name_space(owner);
     if (global_)
-        return space + "::" + name;
+        return fmt::format("{}::{}", space, name);
     if (owner == &module && !hidden.contains(name))
         return name;
     std::string const first = space.substr(0, space.find("::"));
     std::string const& own = names.name_space(&module);
     bool const ambiguous = hidden.contains(first) || names.declared(&module).contains(first) ||
                            own.find("::" + first) != std::string::npos;
-    return (ambiguous ? "::" : "") + space + "::" + name;
+    return fmt::format("{}{}::{}", ambiguous ? "::" : "", space, name);
 }
 
 std::string ModuleContext::spell(Entity const& entity) const
@@ -38,7 +40,8 @@ std::string ModuleContext::spell(Entity const& entity) const
 
 std::string ModuleContext::spell(Entity const& entity, std::span<TypeRef const> arguments) const
 {
-    return spell(entity) + (arguments.empty() ? "" : "<" + spell_arguments(arguments) + ">");
+    return spell(entity) +
+           (arguments.empty() ? "" : fmt::format("<{}>", spell_arguments(arguments)));
 }
 
 std::string ModuleContext::spell_function(Function const& function) const
@@ -49,7 +52,7 @@ std::string ModuleContext::spell_function(Function const& function) const
 
 std::string ModuleContext::spell_impl(TypeRef trait, TypeRef type) const
 {
-    return "janus::Impl<" + spell(*trait->trait, trait->arguments) + ", " + spell(type) + ">";
+    return fmt::format("janus::Impl<{}, {}>", spell(*trait->trait, trait->arguments), spell(type));
 }
 
 std::string ModuleContext::spell_class(Actor const& actor) const
@@ -62,7 +65,7 @@ std::string ModuleContext::spell_class(Actor const& actor) const
 
 std::string ModuleContext::qualified(Entity const& entity) const
 {
-    return names.name_space(entity.module) + "::" + names.simple(&entity);
+    return fmt::format("{}::{}", names.name_space(entity.module), names.simple(&entity));
 }
 
 std::string ModuleContext::text_of(source::Span span) const
@@ -92,7 +95,7 @@ std::string ModuleContext::spell_result(TypeRef type) const
 
 std::string ModuleContext::spell_task(TypeRef result) const
 {
-    return is_void(result) ? "janus::Task<>" : "janus::Task<" + spell(result) + ">";
+    return is_void(result) ? "janus::Task<>" : fmt::format("janus::Task<{}>", spell(result));
 }
 
 std::string ModuleContext::spell_parameter(TypeRef type) const
@@ -153,43 +156,46 @@ std::string ModuleContext::spell(TypeRef type) const
         return spell(*type->structure, arguments);
     case TypeKind::variants:
         return spell(*type->variants) +
-               (arguments.empty() ? "" : "<" + spell_arguments(arguments) + ">");
+               (arguments.empty() ? "" : fmt::format("<{}>", spell_arguments(arguments)));
     case TypeKind::open_error:
         return "janus::Error";
     case TypeKind::unique:
         return spell_in(names.module_of_unique(type), names.simple_unique(type)) +
-               (arguments.size() > 1 ? "<" + spell_arguments(arguments.subspan(1)) + ">" : "");
+               (arguments.size() > 1 ? fmt::format("<{}>", spell_arguments(arguments.subspan(1)))
+                                     : "");
     case TypeKind::supervisor_ref:
         return "janus::SupervisorRef";
     case TypeKind::extern_type:
-        return (type->extern_type->serializable ? "janus::Serialized<" : "janus::Foreign<") +
-               type->extern_type->cpp_name + ">";
+        return fmt::format(
+            "{}{}>", type->extern_type->serializable ? "janus::Serialized<" : "janus::Foreign<",
+            type->extern_type->cpp_name);
     case TypeKind::option:
-        return "janus::Option<" + spell(arguments[0]) + ">";
+        return fmt::format("janus::Option<{}>", spell(arguments[0]));
     case TypeKind::result: {
         std::string const error = spell(arguments[1]);
-        return "janus::Result<" + spell(arguments[0]) +
-               (error == "janus::AskError" ? ">" : ", " + error + ">");
+        return fmt::format("janus::Result<{}{}", spell(arguments[0]),
+                           error == "janus::AskError" ? ">" : fmt::format(", {}>", error));
     }
     case TypeKind::tuple:
-        return "std::tuple<" + spell_arguments(arguments) + ">";
+        return fmt::format("std::tuple<{}>", spell_arguments(arguments));
     case TypeKind::array:
-        return "std::array<" + spell(arguments[0]) + ", " + std::to_string(type->number) + ">";
+        return fmt::format("std::array<{}, {}>", spell(arguments[0]), type->number);
     case TypeKind::slice:
-        return "janus::Slice<" + spell(arguments[0]) + ">";
+        return fmt::format("janus::Slice<{}>", spell(arguments[0]));
     case TypeKind::dyn:
-        return "janus::Dyn<" + spell(*type->trait, arguments) + ">";
+        return fmt::format("janus::Dyn<{}>", spell(*type->trait, arguments));
     case TypeKind::function: {
         std::string const result = spell(arguments.back());
-        return "janus::Function<" + (type->flag ? "janus::Task<" + result + ">" : result) + "(" +
-               spell_arguments(arguments.first(arguments.size() - 1)) + ")>";
+        return fmt::format("janus::Function<{}({})>",
+                           type->flag ? fmt::format("janus::Task<{}>", result) : result,
+                           spell_arguments(arguments.first(arguments.size() - 1)));
     }
     case TypeKind::one_of:
-        return "janus::OneOf<" + spell_arguments(arguments) + ">";
+        return fmt::format("janus::OneOf<{}>", spell_arguments(arguments));
     case TypeKind::reference:
         return spell(arguments[0]) + (type->flag ? "&" : " const&");
     case TypeKind::range:
-        return "janus::Range<" + spell(arguments[0]) + ">";
+        return fmt::format("janus::Range<{}>", spell(arguments[0]));
     case TypeKind::parameter:
         return parameter_spellings.contains(type) ? parameter_spellings.at(type)
                                                   : spell_name(type->name);

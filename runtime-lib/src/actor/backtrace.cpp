@@ -6,6 +6,8 @@
 #include <memory>
 #include <string_view>
 
+#include <fmt/format.h>
+
 #include <cxxabi.h>
 #include <dlfcn.h>
 
@@ -154,8 +156,8 @@ std::string backtrace_text(std::vector<void*> const& addresses)
                 inner_place = frame.place;
             }
             if (frame.function != "operator") {
-                text += "\n    at " + frame.function +
-                        (inner_place.empty() ? "" : " (" + inner_place + ')');
+                text += fmt::format("\n    at {}{}", frame.function,
+                                    inner_place.empty() ? "" : fmt::format(" ({})", inner_place));
                 inner_place.clear();
             }
         }

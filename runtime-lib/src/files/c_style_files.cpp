@@ -2,6 +2,8 @@
 #include <map>
 #include <string>
 
+#include <fmt/format.h>
+
 #include <janus/detail/files/c_style.hpp>
 #include <janus/detail/seams/file_system.hpp>
 #include <janus/detail/task/spawn_blocking.hpp>
@@ -129,8 +131,9 @@ std::int32_t fs_dir_entry_is_dir(std::int32_t directory)
     Listings& all = listings();
     detail::LockGuard const guard(all.lock);
     auto const found = all.open.find(directory);
-    return found != all.open.end() && file_system().kind(found->second.path + "/" +
-                                                         name.to_std()) == FileKind::directory
+    return found != all.open.end() &&
+                   file_system().kind(fmt::format("{}/{}", found->second.path, name.to_std())) ==
+                       FileKind::directory
                ? 1
                : 0;
 }

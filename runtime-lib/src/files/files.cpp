@@ -138,7 +138,7 @@ IoTask<> File::close() const
 
 String File::to_text() const
 {
-    return state_ ? String("File(\"" + state_->path + "\")") : String("File()");
+    return state_ ? String(fmt::format("File(\"{}\")", state_->path)) : String("File()");
 }
 
 IoTask<String> read_file(String path, Allocator)

@@ -99,10 +99,10 @@ std::string hint_for(StoredType const& stored, GrainType const* now)
 std::string shown_key(std::string const& key)
 {
     if (auto const text = decode<std::tuple<String>>(key)) {
-        return " such as " + to_text(*text).to_std();
+        return fmt::format(" such as {}", to_text(*text).to_std());
     }
     auto const number = decode<std::tuple<std::int64_t>>(key);
-    return number ? " such as " + to_text(*number).to_std() : std::string();
+    return number ? fmt::format(" such as {}", to_text(*number).to_std()) : std::string();
 }
 
 // Returns an empty string if there is nothing to warn about.

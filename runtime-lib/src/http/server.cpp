@@ -1,5 +1,7 @@
 // HttpServer: listening, starting a task for each connection, and shutting down.
 
+#include <fmt/format.h>
+
 #include <janus/nursery.hpp>
 #include <janus/spawn.hpp>
 
@@ -99,7 +101,7 @@ void HttpServer::stop() const
 
 String HttpServer::to_text() const
 {
-    return "HttpServer(" + std::to_string(port()) + ")";
+    return fmt::format("HttpServer({})", port());
 }
 
 NetTask<> HttpServer::serve(HttpHandler handler, Handling handling) const

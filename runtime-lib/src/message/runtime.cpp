@@ -92,7 +92,8 @@ std::string Runtime::describe_turn(Runnable const& runnable) const
     std::uint8_t const number = cell.handled.load(std::memory_order_relaxed);
     std::string const message =
         kind.message_name != nullptr ? kind.message_name(number) : std::string();
-    return text + (message.empty() ? "has been running" : "has been handling " + message);
+    return text +
+           (message.empty() ? "has been running" : fmt::format("has been handling {}", message));
 }
 
 Cell& Runtime::allocate_cell()

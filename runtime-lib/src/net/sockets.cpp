@@ -194,7 +194,7 @@ void NetListener::stop() const
 
 String NetListener::to_text() const
 {
-    return "Listener(" + std::to_string(port()) + ")";
+    return fmt::format("Listener({})", port());
 }
 
 NetTask<NetListener> net_listen(std::int64_t port, NetAccept accept, NetListenOptions options)

@@ -235,8 +235,9 @@ void Peer::on_message(std::string_view frame)
     std::string_view const content = cursor.rest();
     auto& [to, type, head] = received_;
     if (type == nullptr) {
-        reject(Rejected::message_type, "messages that this program does not know: " +
-                                           message_type_text(head.type.view(), head.revision));
+        reject(Rejected::message_type,
+               fmt::format("messages that this program does not know: {}",
+                           message_type_text(head.type.view(), head.revision)));
         return refuse_message(content, AskError{AskError::Unhandled{}}, references_);
     }
     if (to.cell == nullptr ||
@@ -244,7 +245,7 @@ void Peer::on_message(std::string_view frame)
         to = references_.import_actor(head.to, {&type->payload});
     }
     if (!is_alive(to)) {
-        reject(Rejected::receiver, std::string(type->name) + " to an actor that is gone");
+        reject(Rejected::receiver, fmt::format("{} to an actor that is gone", type->name));
         return refuse_message(content, AskError{AskError::ActorDead{}}, references_);
     }
     DecodedMessage const message = decode_message(content, *type, references_);
@@ -258,7 +259,7 @@ void Peer::on_message(std::string_view frame)
         deliver(message.envelope);
     } else {
         reject(Rejected::message,
-               std::string(type->name) + " that cannot be read: " + message.reason);
+               fmt::format("{} that cannot be read: {}", type->name, message.reason));
     }
 }
 

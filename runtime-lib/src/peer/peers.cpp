@@ -156,7 +156,7 @@ void Peers::close_when_silent(std::weak_ptr<Handshake> open)
 bool Peers::validate_hello(Option<Hello> const& hello)
 {
     auto const refuse = [this](Rejected what, std::string const& reason) {
-        rejections_.add(what, "a connection is refused: " + reason);
+        rejections_.add(what, fmt::format("a connection is refused: {}", reason));
         return false;
     };
     if (hello.is_none()) {

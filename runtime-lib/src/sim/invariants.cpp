@@ -120,7 +120,7 @@ std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const&
         auto const row = rows.find(row_of(grain));
         if (!static_cast<Route const*>(grain.route())->is_lost() &&
             (row == rows.end() || row->second.owner != node.lease.holder())) {
-            return grain.text() + " is active on a node that does not own its row";
+            return fmt::format("{} is active on a node that does not own its row", grain.text());
         }
     }
     return {};
@@ -133,7 +133,7 @@ std::string duplicate_activation(std::set<StoreKey>& served, Placement& node)
         GrainActivation const& grain = activation_of(*address.cell);
         if (!static_cast<Route const*>(grain.route())->is_lost() &&
             !served.insert(row_of(grain)).second) {
-            return grain.text() + " is active on two nodes that hold a lease";
+            return fmt::format("{} is active on two nodes that hold a lease", grain.text());
         }
     }
     return {};
@@ -145,7 +145,8 @@ std::string unsettled_route(Runtime& node)
     node.for_each_cell([&](Cell& cell) {
         if (cell.cold_state != nullptr && cell.cold_state->grain != nullptr &&
             !static_cast<Route const*>(activation_of(cell).route())->is_settled()) {
-            found = activation_of(cell).text() + " is still being migrated or looked up";
+            found =
+                fmt::format("{} is still being migrated or looked up", activation_of(cell).text());
         }
     });
     return found;

@@ -322,7 +322,7 @@ void SupervisorBody::on_start_child_command(String const& id,
         return;
     }
     std::string const number = std::to_string(next_number_);
-    String const member(id.to_std() + "#" + number);
+    String const member(fmt::format("{}#{}", id.to_std(), number));
     ChildRecord& child =
         add_member(pool->spec.for_member(member, std::move(factory)), pool->position);
     child.start_waiter = std::move(waiter);

@@ -84,7 +84,7 @@ std::optional<std::string> replace_file(std::filesystem::path const& path, std::
     if (error)
         return cannot_write(path, error.value());
     // The name includes the process id, so that concurrent builds use different temporary files.
-    std::string const draft = path.string() + "." + std::to_string(::getpid()) + ".tmp";
+    std::string const draft = fmt::format("{}.{}.tmp", path.string(), ::getpid());
     Descriptor file{::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC,
                            static_cast<mode_t>(permissions))};
     if (file.fd() < 0)

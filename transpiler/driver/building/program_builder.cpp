@@ -163,8 +163,8 @@ private:
     [[nodiscard]] Job compile_job(Module const& module) const
     {
         Words command{toolchain_.compiler, "-pipe", "-I.",
-                      "-fdebug-prefix-map=" + fs::canonical(sources()).string() + "=" +
-                          source_folder()};
+                      fmt::format("-fdebug-prefix-map={}={}", fs::canonical(sources()).string(),
+                                  source_folder())};
         for (Words const* flags : {&toolchain_.compile_flags, &toolchain_.warning_flags,
                                    &header_.compile_flags, &foreign_flags_})
             command = joined(command, *flags);

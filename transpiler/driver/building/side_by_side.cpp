@@ -6,6 +6,8 @@
 #include <charconv>
 #include <vector>
 
+#include <fmt/format.h>
+
 namespace janus::driver {
 
 namespace {
@@ -76,7 +78,7 @@ std::size_t mapped_line(std::string_view directive, std::string_view source_path
     std::size_t number = 0;
     auto const parsed = std::from_chars(directive.begin(), directive.end(), number);
     std::string_view const rest{parsed.ptr, static_cast<std::size_t>(directive.end() - parsed.ptr)};
-    std::string const quoted = " \"" + std::string{source_path} + "\"";
+    std::string const quoted = fmt::format(" \"{}\"", source_path);
     return rest == quoted ? number : 0;
 }
 

@@ -8,6 +8,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -99,7 +101,7 @@ std::string Calls::type_arguments(std::span<TypeRef const> arguments) const
     std::string text;
     for (TypeRef argument : arguments)
         text += (text.empty() ? "" : ", ") + module_.spell(argument);
-    return text.empty() ? text : "<" + text + ">";
+    return text.empty() ? text : fmt::format("<{}>", text);
 }
 
 namespace {
@@ -218,7 +220,7 @@ std::string Calls::trait_method(Call const& call) const
     std::string const& name = module_.names.simple(call.function);
     TypeRef const self = call.static_owner ? call.static_owner : call.arguments[0]->type;
     if (self->kind == TypeKind::dyn)
-        return module_.spell(*self->trait, self->arguments) + "::" + name;
+        return fmt::format("{}::{}", module_.spell(*self->trait, self->arguments), name);
     return module_.spell_impl(call.trait, self) +
            (call.type_arguments.empty() ? "::" : "::template ") + name +
            type_arguments(call.type_arguments);
@@ -262,7 +264,7 @@ cpp::Expr Calls::static_builtin(Call const& made, std::string const& name,
     std::string const type = module_.spell(made.static_owner ? made.static_owner : made.type);
     if (name == "new" || name == "init")
         return cpp::construct(type, {});
-    return cpp::call(type + "::" + name, std::move(arguments));
+    return cpp::call(fmt::format("{}::{}", type, name), std::move(arguments));
 }
 
 bool is_reply_method(Function const& function, std::string_view name)
@@ -323,9 +325,10 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     if (!function.suspends)
         return called;
     if (waits_for_reply)
-        return awaited(std::move(called),
-                       "janus::Asking<" + module_.spell(expression.type->arguments[0]) + ">",
-                       {"pending_reply", "reply"}, expression.type, wanted);
+        return awaited(
+            std::move(called),
+            fmt::format("janus::Asking<{}>", module_.spell(expression.type->arguments[0])),
+            {"pending_reply", "reply"}, expression.type, wanted);
     return awaited(std::move(called), "auto", AwaitNames::of_call(function.name), expression.type,
                    wanted);
 }

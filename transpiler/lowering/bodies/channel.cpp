@@ -1,5 +1,7 @@
 #include "lowering/bodies/channel.hpp"
 
+#include <fmt/format.h>
+
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 
@@ -20,7 +22,7 @@ void Channels::for_channel(For& loop)
         add(cpp::declare("auto", receiving, cpp::method(channel, "recv", {})));
         std::string const received = names_.make("received");
         std::string const type =
-            "janus::Result<" + module_.spell(element) + ", janus::ChannelError>";
+            fmt::format("janus::Result<{}, janus::ChannelError>", module_.spell(element));
         add(cpp::declare(type, received, cpp::prefix("co_await ", cpp::name(receiving))));
         Stmts leave_loop;
         leave_loop.push_back(cpp::statement(cpp::StmtKind::break_));

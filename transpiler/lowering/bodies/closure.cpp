@@ -7,6 +7,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -26,7 +28,8 @@ static std::string capture_text(Closure const& closure, Local const& local, std:
     bool const scalar = is_integer(type) || type->kind == TypeKind::boolean ||
                         type->kind == TypeKind::character ||
                         (type->kind == TypeKind::variants && type->variants->payload_free);
-    return scalar && !local.assigned && !local.shared_cell ? name + " = " + name : name;
+    return scalar && !local.assigned && !local.shared_cell ? fmt::format("{} = {}", name, name)
+                                                           : name;
 }
 
 namespace {
@@ -197,7 +200,7 @@ static std::string capture_parameter_type(ModuleContext const& module, Closure c
                                           Local const& local)
 {
     std::string const type = module.spell(local.type);
-    return local.shared_cell                          ? "std::shared_ptr<" + type + ">"
+    return local.shared_cell                          ? fmt::format("std::shared_ptr<{}>", type)
            : is_captured_by_reference(written, local) ? type + "&"
                                                       : type;
 }

@@ -1,5 +1,7 @@
 #include "lowering/bodies/intrinsic.hpp"
 
+#include <fmt/format.h>
+
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
@@ -85,7 +87,7 @@ cpp::Expr Intrinsics::intrinsic(Expr& expression, Use)
     case Intrinsic::ask:
         return ask(expression);
     case Intrinsic::self_ref:
-        return cpp::call("janus::self<" + module_.spell_class(*shape_.actor) + ">", {});
+        return cpp::call(fmt::format("janus::self<{}>", module_.spell_class(*shape_.actor)), {});
     case Intrinsic::stop_self: {
         std::vector<cpp::Expr> reason;
         for (Expr* argument : made.arguments)
@@ -174,14 +176,14 @@ cpp::Expr Intrinsics::library_call(IntrinsicCall& made)
                                {stored_key(as<Text>(*made.arguments[0]).value)});
         return cpp::method(cpp::name("old"), "has", operands(wanted, OperandOrder::unspecified));
     case Intrinsic::old_field:
-        return cpp::method(cpp::name("old"), "get<" + module_.spell(made.type) + ">",
+        return cpp::method(cpp::name("old"), fmt::format("get<{}>", module_.spell(made.type)),
                            {stored_key(made.text)});
     case Intrinsic::deactivate:
         return cpp::call("janus::deactivate", operands(wanted, OperandOrder::unspecified));
     case Intrinsic::whereis: {
         TypeRef const actor = made.type->arguments[0];
         std::string const message = module_.spell(actor->arguments[0]);
-        return cpp::call("janus::whereis<" + message + ">",
+        return cpp::call(fmt::format("janus::whereis<{}>", message),
                          operands(wanted, OperandOrder::unspecified));
     }
     default:
@@ -260,17 +262,21 @@ cpp::Expr Intrinsics::spawn(Expr& expression)
     auto parts = operands(arguments, OperandOrder::unspecified);
     switch (made.intrinsic) {
     case Intrinsic::spawn_actor:
-        return cpp::call("janus::spawn<" + module_.spell(*made.actor, made.type_arguments) + ">",
-                         std::move(parts));
+        return cpp::call(
+            fmt::format("janus::spawn<{}>", module_.spell(*made.actor, made.type_arguments)),
+            std::move(parts));
     case Intrinsic::grain_reference:
-        return cpp::call("janus::grain<" + module_.spell(*made.actor, made.type_arguments) + ">",
-                         std::move(parts));
+        return cpp::call(
+            fmt::format("janus::grain<{}>", module_.spell(*made.actor, made.type_arguments)),
+            std::move(parts));
     case Intrinsic::activate_grain:
-        return cpp::call("janus::activate<" + module_.spell(*made.actor, made.type_arguments) + ">",
-                         std::move(parts));
+        return cpp::call(
+            fmt::format("janus::activate<{}>", module_.spell(*made.actor, made.type_arguments)),
+            std::move(parts));
     default:
         return parts_.calls.awaited(
-            cpp::call("janus::start<" + module_.spell(*made.supervisor) + ">", std::move(parts)),
+            cpp::call(fmt::format("janus::start<{}>", module_.spell(*made.supervisor)),
+                      std::move(parts)),
             "auto", AwaitNames::of_call("start"), expression.type, wanted);
     }
 }
@@ -285,7 +291,7 @@ cpp::Expr Intrinsics::receive_message(Expr& expression)
     if (!made.arguments.empty())
         time.push_back(milliseconds(*made.arguments[0]));
     bool const limited = !time.empty();
-    add(cpp::declare("janus::InnerReceive<" + module_.spell(message) + ">", inner));
+    add(cpp::declare(fmt::format("janus::InnerReceive<{}>", module_.spell(message)), inner));
     return parts_.calls.awaited(
         cpp::method(cpp::name(inner), limited ? "message_for" : "message", std::move(time)), "auto",
         {"receiving", "received"}, expression.type, result);
@@ -331,9 +337,10 @@ cpp::Expr Intrinsics::ask(Expr& expression)
     bool const has_reply = message.kind == ExprKind::construct_case &&
                            as<ConstructCase>(message).case_->reply_field >= 0;
     std::string const content = has_reply ? module_.spell(expression.type->arguments[0]) : "void";
-    return parts_.calls.awaited(
-        cpp::method(parts[0], "ask", std::move(arguments)), "janus::Asking<" + content + ">",
-        AwaitNames::of_request(name_hint(message)), expression.type, reply_value);
+    return parts_.calls.awaited(cpp::method(parts[0], "ask", std::move(arguments)),
+                                fmt::format("janus::Asking<{}>", content),
+                                AwaitNames::of_request(name_hint(message)), expression.type,
+                                reply_value);
 }
 
 cpp::Expr Intrinsics::log(Expr& expression)
@@ -378,10 +385,11 @@ cpp::Expr Intrinsics::child(Expr& expression)
     auto parts = operands(list, OperandOrder::unspecified);
     cpp::Expr const supervisor = parts[0];
     parts.erase(parts.begin());
-    std::string const name = (starts     ? "start_child<"
-                              : computed ? "find_child<"
-                                         : "child<") +
-                             which + ">";
+    std::string const name = fmt::format("{}{}>",
+                                         starts     ? "start_child<"
+                                         : computed ? "find_child<"
+                                                    : "child<",
+                                         which);
     cpp::Expr called = cpp::method(supervisor, name, std::move(parts));
     if (!starts)
         return called;

@@ -2,6 +2,8 @@
 // which begins after all operands have been evaluated and ends right after the call.
 #include "lowering/bodies/loans.hpp"
 
+#include <fmt/format.h>
+
 #include "lowering/bodies/parts.hpp"
 #include "semantics/analyse/overlap.hpp"
 #include "semantics/environment/dynamic_methods.hpp"
@@ -51,9 +53,9 @@ cpp::Expr Loans::lend(Expr const& call, Expr& argument)
         std::vector parts{std::move(target)};
         if (has_waiting_methods(argument.type))
             parts.push_back(cpp::name("true"));
-        return content_of(open_loan("janus::LentObject<" +
-                                        parts_.operators.trait_of(argument.type) + ", " +
-                                        module_.spell(lent.type) + ">",
+        return content_of(open_loan(fmt::format("janus::LentObject<{}, {}>",
+                                                parts_.operators.trait_of(argument.type),
+                                                module_.spell(lent.type)),
                                     "object", std::move(parts)));
     }
     // The argument is a slice of the place, which is made as usual once the place is lent.

@@ -9,6 +9,8 @@
 #include <algorithm>
 #include <limits>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -218,8 +220,10 @@ bool Loops::for_range(For& loop)
         end = cpp::name(name);
     }
     TightLoop tight = parts_.tight_loops.open_loop(
-        loop, cpp::call((range.exclusive ? "janus::range_until<" : "janus::range<") + type + ">",
-                        {bounds[0], end}));
+        loop,
+        cpp::call(
+            fmt::format("{}{}>", range.exclusive ? "janus::range_until<" : "janus::range<", type),
+            {bounds[0], end}));
     std::string const name = names_.take(local && !local->name.empty() ? local->name : "i");
     if (local)
         bind(local, cpp::name(name));
@@ -309,7 +313,7 @@ std::string Loops::loop_variable(For& loop, std::string& type, Stmts& before)
                 names += (names.empty() ? "" : ", ") + name;
             }
             type = "auto const&";
-            return "[" + names + "]";
+            return fmt::format("[{}]", names);
         }
     }
     std::string const item = names_.make("item");

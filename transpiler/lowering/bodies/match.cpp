@@ -7,6 +7,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -163,7 +165,7 @@ bool Matches::declare_structured(CasePattern const& pattern, cpp::Expr const& pa
         bool const boxed = pattern.case_->fields[i].boxed;
         bind(local, boxed ? cpp::prefix("*", cpp::name(name)) : cpp::name(name));
     }
-    add(cpp::declare(copy ? "auto" : "auto const&", "[" + names + "]", payload));
+    add(cpp::declare(copy ? "auto" : "auto const&", fmt::format("[{}]", names), payload));
     return true;
 }
 
@@ -175,7 +177,7 @@ std::vector<cpp::Stmt> Matches::case_body(MatchArm& arm, cpp::Expr const& subjec
         if (arm.pattern->kind == PatternKind::case_) {
             auto const& pattern = as<CasePattern>(*arm.pattern);
             std::string const type = case_type(module_, pattern.type, *pattern.case_);
-            cpp::Expr const payload = cpp::call("janus::as<" + type + ">", {subject});
+            cpp::Expr const payload = cpp::call(fmt::format("janus::as<{}>", type), {subject});
             if (!declare_structured(pattern, payload, copy))
                 parts_.patterns.test_fields(pattern, payload, bindings);
         } else if (arm.pattern->kind == PatternKind::binding) {

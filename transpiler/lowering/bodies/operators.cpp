@@ -6,6 +6,8 @@
 #include <array>
 #include <string_view>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -78,7 +80,8 @@ cpp::Expr Operators::unary(Expr& expression)
         cpp::Expr inverted = cpp::prefix("~", std::move(operand));
         if (!is_narrow(expression.type))
             return inverted;
-        return cpp::call("static_cast<" + module_.spell(expression.type) + ">", {inverted});
+        return cpp::call(fmt::format("static_cast<{}>", module_.spell(expression.type)),
+                         {inverted});
     }
     }
     return operand;
@@ -106,7 +109,7 @@ cpp::Expr Operators::compute(BinaryOp op, cpp::Expr left, cpp::Expr right, TypeR
                                                    : "janus::flags_xor",
                          std::move(made.parts));
     if (bits && is_narrow(type))
-        return cpp::call("static_cast<" + module_.spell(type) + ">", {std::move(made)});
+        return cpp::call(fmt::format("static_cast<{}>", module_.spell(type)), {std::move(made)});
     return made;
 }
 
@@ -201,15 +204,15 @@ cpp::Expr Operators::convert(Expr& expression, Use use)
     case Conversion::widen: {
         bool const plain = !use.typed && is_integer(expression.type);
         cpp::Expr inner = value(operand, {!plain, false});
-        return plain ? inner : cpp::call("static_cast<" + type + ">", {std::move(inner)});
+        return plain ? inner : cpp::call(fmt::format("static_cast<{}>", type), {std::move(inner)});
     }
     case Conversion::cast:
     case Conversion::character: {
         std::string const space = module_.wrap ? "janus::wrapping::" : "janus::";
-        return cpp::call(space + "convert<" + type + ">", {value(operand, use_read)});
+        return cpp::call(fmt::format("{}convert<{}>", space, type), {value(operand, use_read)});
     }
     case Conversion::enum_number:
-        return cpp::call("static_cast<" + type + ">", {value(operand, use_read)});
+        return cpp::call(fmt::format("static_cast<{}>", type), {value(operand, use_read)});
     default:
         return convert_nominal(made, use);
     }
@@ -242,10 +245,11 @@ cpp::Expr Operators::convert_nominal(Convert& made, Use use)
         return use.typed ? cpp::call(type, {std::move(inner)}) : inner;
     }
     case Conversion::dynamic:
-        return cpp::call(
-            (made.type->trait->changes_objects ? "janus::changeable_dyn<" : "janus::dyn<") +
-                trait_of(made.type) + ">",
-            {value(operand, {true, use.taken})});
+        return cpp::call(fmt::format("{}{}>",
+                                     made.type->trait->changes_objects ? "janus::changeable_dyn<"
+                                                                       : "janus::dyn<",
+                                     trait_of(made.type)),
+                         {value(operand, {true, use.taken})});
     case Conversion::to_slice:
         if (operand.type->kind == TypeKind::array)
             return cpp::call(type, {value(operand, use_read)});
@@ -261,7 +265,8 @@ cpp::Expr Operators::convert_nominal(Convert& made, Use use)
         return cpp::method(value(operand, use_read), function, {});
     }
     default:
-        module_.unsupported(made.span, "this conversion to `" + to_string(made.type) + "`");
+        module_.unsupported(made.span,
+                            fmt::format("this conversion to `{}`", to_string(made.type)));
         return value(operand, use);
     }
 }
@@ -275,7 +280,7 @@ cpp::Expr Operators::widened_error(cpp::Expr error, TypeRef from, TypeRef to, Sp
 {
     if (from->kind != TypeKind::variants || to->kind != TypeKind::variants) {
         module_.unsupported(span,
-                            "converting `" + to_string(from) + "` to `" + to_string(to) + "`");
+                            fmt::format("converting `{}` to `{}`", to_string(from), to_string(to)));
         return error;
     }
     std::string const source = module_.spell(from);
@@ -292,15 +297,16 @@ cpp::Expr Operators::widened_error(cpp::Expr error, TypeRef from, TypeRef to, Sp
         std::vector<cpp::Expr> fields;
         for (Field const& field : one.fields) {
             cpp::Expr const payload =
-                cpp::call("janus::as<" + source + "::" + spelled + ">", {cpp::name(held)});
+                cpp::call(fmt::format("janus::as<{}::{}>", source, spelled), {cpp::name(held)});
             fields.push_back(cpp::member(payload, module_.field(field)));
         }
         cpp::SwitchCase entry;
-        entry.labels.push_back(source + "::Case::" + spelled);
+        entry.labels.push_back(fmt::format("{}::Case::{}", source, spelled));
         entry.body.push_back(cpp::assign(
             cpp::name(name),
-            cpp::construct(wide, {cpp::construct(wide + "::" + case_name(one, *to->variants),
-                                                 std::move(fields))})));
+            cpp::construct(
+                wide, {cpp::construct(fmt::format("{}::{}", wide, case_name(one, *to->variants)),
+                                      std::move(fields))})));
         entry.body.push_back(cpp::statement(cpp::StmtKind::break_));
         choice.cases.push_back(std::move(entry));
     }

@@ -1,5 +1,7 @@
 #include "lowering/bodies/pattern.hpp"
 
+#include <fmt/format.h>
+
 #include "lowering/bodies/parts.hpp"
 
 namespace janus::lowering {
@@ -56,8 +58,7 @@ void Patterns::test(Pattern& pattern, cpp::Expr const& subject, Bindings& bindin
     case PatternKind::tuple: {
         auto& made = as<ManyPattern>(pattern);
         for (std::size_t i = 0; i < made.elements.size(); ++i) {
-            test(*made.elements[i], cpp::call("std::get<" + std::to_string(i) + ">", {subject}),
-                 bindings);
+            test(*made.elements[i], cpp::call(fmt::format("std::get<{}>", i), {subject}), bindings);
         }
         return;
     }
@@ -123,10 +124,11 @@ void Patterns::test_literal(LiteralPattern& pattern, cpp::Expr const& subject, B
 cpp::Expr Patterns::own_value(CasePattern const& pattern, cpp::Expr const& whole)
 {
     if (pattern.protocol)
-        return cpp::call("janus::get<" + std::to_string(*pattern.protocol) + ">",
+        return cpp::call(fmt::format("janus::get<{}>", *pattern.protocol),
                          {cpp::field(whole, "value")});
     return pattern.error
-               ? cpp::call("janus::as_error_of<" + module_.spell(pattern.error) + ">", {whole})
+               ? cpp::call(fmt::format("janus::as_error_of<{}>", module_.spell(pattern.error)),
+                           {whole})
                : whole;
 }
 
@@ -140,15 +142,16 @@ void Patterns::test_case(CasePattern& pattern, cpp::Expr const& whole, Bindings&
     TypeRef const owner = pattern.error ? pattern.error : pattern.type;
     std::string const type = module_.spell(owner);
     if (pattern.error)
-        append(bindings.conditions, cpp::call("janus::is_error_of<" + type + ">", {whole}));
+        append(bindings.conditions,
+               cpp::call(fmt::format("janus::is_error_of<{}>", type), {whole}));
     std::string const name = case_name(*pattern.case_, *owner->variants);
     if (owner->variants->payload_free)
         return append(bindings.conditions,
-                      cpp::binary("==", subject, cpp::name(type + "::" + name)));
+                      cpp::binary("==", subject, cpp::name(fmt::format("{}::{}", type, name))));
     append(bindings.conditions, cpp::binary("==", cpp::call("janus::which", {subject}),
-                                            cpp::name(type + "::Case::" + name)));
-    cpp::Expr const payload =
-        cpp::call("janus::as<" + case_type(module_, owner, *pattern.case_) + ">", {subject});
+                                            cpp::name(fmt::format("{}::Case::{}", type, name))));
+    cpp::Expr const payload = cpp::call(
+        fmt::format("janus::as<{}>", case_type(module_, owner, *pattern.case_)), {subject});
     test_fields(pattern, payload, bindings);
 }
 

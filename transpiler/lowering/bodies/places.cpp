@@ -7,6 +7,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -23,7 +25,7 @@ cpp::Expr Places::place(Expr& expression, Effect later, Intent intent)
     }
     case ExprKind::tuple_element: {
         auto& made = as<TupleElement>(expression);
-        return cpp::call("std::get<" + std::to_string(made.index) + ">",
+        return cpp::call(fmt::format("std::get<{}>", made.index),
                          {place(*made.base, later, intent)});
     }
     case ExprKind::index:
@@ -121,15 +123,14 @@ cpp::Expr Places::route(Expr& place)
     case ExprKind::field: {
         auto const& made = as<FieldAccess>(place);
         std::string const member =
-            module_.spell(made.base->type) + "::" + module_.field(*made.field);
+            fmt::format("{}::{}", module_.spell(made.base->type), module_.field(*made.field));
         cpp::Expr field =
             cpp::method(route(*made.base), "field", {cpp::prefix("&", cpp::name(member))});
         return made.field->boxed ? cpp::method(std::move(field), "content", {}) : field;
     }
     case ExprKind::tuple_element: {
         auto const& made = as<TupleElement>(place);
-        return cpp::method(route(*made.base), "template get<" + std::to_string(made.index) + ">",
-                           {});
+        return cpp::method(route(*made.base), fmt::format("template get<{}>", made.index), {});
     }
     case ExprKind::index: {
         auto const& made = as<Index>(place);

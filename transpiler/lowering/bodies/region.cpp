@@ -3,6 +3,8 @@
 // is carried out after the work.
 #include "lowering/bodies/region.hpp"
 
+#include <fmt/format.h>
+
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "semantics/analyse/waits.hpp"
@@ -73,7 +75,7 @@ void Regions::open_region()
     region.loops = body_.loop_stack.size();
     bool const valued = !is_void(shape_.result);
     cpp::Stmt declared = cpp::declare(
-        "janus::ScopeExit<" + (valued ? module_.spell(shape_.result) : std::string()) + ">",
+        fmt::format("janus::ScopeExit<{}>", valued ? module_.spell(shape_.result) : std::string()),
         region.leaving);
     declared.braced = true;
     add(std::move(declared));
@@ -235,7 +237,7 @@ void Regions::finish_nursery(NurseryBlock& made, std::string const& outcome, Tar
         add(cpp::if_(failed, std::move(handler)));
     } else if (made.propagates_as) {
         for (TypeRef const narrow : made.narrower) {
-            std::string const type = "<" + module_.spell(narrow) + ">";
+            std::string const type = fmt::format("<{}>", module_.spell(narrow));
             cpp::Expr const error = cpp::method(ended, "error", {});
             add(cpp::if_(cpp::call("janus::is_error_of" + type, {error}), collected([&] {
                              leave(cpp::move(parts_.operators.widened_error(
@@ -243,7 +245,7 @@ void Regions::finish_nursery(NurseryBlock& made, std::string const& outcome, Tar
                                  made.propagates_as, made.span)));
                          })));
         }
-        std::string const failure = "failure<" + module_.spell(made.propagates_as) + ">";
+        std::string const failure = fmt::format("failure<{}>", module_.spell(made.propagates_as));
         add(cpp::if_(failed, collected([&] { leave(cpp::method(ended, failure, {})); })));
     } else {
         add(cpp::expression(cpp::method(ended, "rethrow", {})));

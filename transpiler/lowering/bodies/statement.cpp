@@ -1,5 +1,7 @@
 #include "lowering/bodies/statement.hpp"
 
+#include <fmt/format.h>
+
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
@@ -92,9 +94,9 @@ void Statements::declare_cell(Local const& local, cpp::Expr value)
     std::vector<cpp::Expr> initial;
     if (value.kind != cpp::ExprKind::name || !value.text.empty())
         initial.push_back(std::move(value));
-    add(cpp::declare(
-        "auto", name,
-        cpp::call("std::make_shared<" + module_.spell(local.type) + ">", std::move(initial))));
+    add(cpp::declare("auto", name,
+                     cpp::call(fmt::format("std::make_shared<{}>", module_.spell(local.type)),
+                               std::move(initial))));
 }
 
 bool Statements::is_reply_receiver(Expr const& value) const
@@ -181,7 +183,8 @@ void Statements::let_reference(Let& let)
     }
     bind(&local, cpp::name(name));
     std::string const attribute = body_.usage.uses(&local) ? "" : "[[maybe_unused]] ";
-    add(cpp::declare(attribute + module_.spell(local.type) + "&", name, std::move(target)));
+    add(cpp::declare(fmt::format("{}{}&", attribute, module_.spell(local.type)), name,
+                     std::move(target)));
 }
 
 void Statements::let_pattern(Let& let)

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -91,7 +93,7 @@ std::vector<std::string> outlined_captures(std::vector<std::string> const& const
     std::vector<std::string> captures{"&"};
     for (std::string const& name : constants)
         if (uses_name(body, name))
-            captures.push_back(name + " = " + name);
+            captures.push_back(fmt::format("{} = {}", name, name));
     return captures;
 }
 
@@ -208,8 +210,8 @@ std::vector<HoistedList> TightLoops::hoist(Computation const& iteration, bool al
         std::string& name = names[{local_of(path.list), local_of(path.row)}];
         if (name.empty()) {
             name = names_.make_for_outer_scope(
-                std::string(local_of(path.list)->name) + "_" +
-                std::string(path.row ? local_of(path.row)->name : "elements"));
+                fmt::format("{}_{}", local_of(path.list)->name,
+                            path.row ? local_of(path.row)->name : "elements"));
             cpp::Expr const list = value(*path.list);
             made.push_back({name,
                             path.is_written ? list : cpp::call("std::as_const", {list}),

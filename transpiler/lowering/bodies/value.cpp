@@ -8,6 +8,8 @@
 #include <algorithm>
 #include <functional>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -28,8 +30,8 @@ static bool depends_on_parameter(TypeRef type)
 
 std::string case_type(ModuleContext const& module, TypeRef owner, Case const& one)
 {
-    return (depends_on_parameter(owner) ? "typename " : "") + module.spell(owner) +
-           "::" + case_name(one, *owner->variants);
+    return fmt::format("{}{}::{}", depends_on_parameter(owner) ? "typename " : "",
+                       module.spell(owner), case_name(one, *owner->variants));
 }
 
 cpp::Expr Values::value(Expr& expression, Use use)
@@ -76,7 +78,7 @@ cpp::Expr Values::written(Expr& expression, Use use)
     case ExprKind::function_reference:
         return parts_.closures.confined(expression, parts_.calls.function_value(expression));
     case ExprKind::self_reference:
-        return cpp::call("janus::self<" + module_.spell(*shape_.actor) + ">", {});
+        return cpp::call(fmt::format("janus::self<{}>", module_.spell(*shape_.actor)), {});
     case ExprKind::call:
         return parts_.loans.end_loans(expression, parts_.calls.call(expression));
     case ExprKind::call_value:
@@ -85,7 +87,7 @@ cpp::Expr Values::written(Expr& expression, Use use)
         return field(expression, use);
     case ExprKind::tuple_element: {
         auto& element = as<TupleElement>(expression);
-        return cpp::call("std::get<" + std::to_string(element.index) + ">",
+        return cpp::call(fmt::format("std::get<{}>", element.index),
                          {value(*element.base, use_read)});
     }
     case ExprKind::index: {
@@ -175,7 +177,8 @@ cpp::Expr Values::composed_value(Expr& expression, Use use)
         auto parts =
             operands({{made.value, use_store}, {made.count, use_pass}}, OperandOrder::unspecified);
         if (expression.type->kind == TypeKind::array)
-            return cpp::call("janus::filled<" + module_.spell(expression.type) + ">", {parts[0]});
+            return cpp::call(fmt::format("janus::filled<{}>", module_.spell(expression.type)),
+                             {parts[0]});
         return cpp::call(module_.spell(expression.type) + "::repeated", parts);
     }
     case ExprKind::map:
@@ -328,7 +331,7 @@ cpp::Expr Values::spelled(Local const& local, Span span)
         return cpp::arrow(cpp::name(body_.actor_object), found->second.text);
     if (found != body_.locals.end())
         return found->second;
-    module_.unsupported(span, "using `" + std::string(local.name) + "` here");
+    module_.unsupported(span, fmt::format("using `{}` here", local.name));
     return cpp::name(spell_name(local.name));
 }
 
@@ -444,7 +447,7 @@ cpp::Expr Values::enum_case(Expr& expression)
     Variants const& variants = *expression.type->variants;
     std::string const type = module_.spell(expression.type);
     if (variants.payload_free)
-        return cpp::name(type + "::" + case_name(chosen, variants));
+        return cpp::name(fmt::format("{}::{}", type, case_name(chosen, variants)));
     return cpp::construct(type, {cpp::construct(case_type(module_, expression.type, chosen), {})});
 }
 

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -72,7 +74,7 @@ private:
         choice.value = cpp::call("janus::which", {cpp::name(message)});
         cpp::SwitchCase unmatched;
         for (Case const& one : protocol.cases) {
-            std::string const label = type + "::Case::" + case_name(one, protocol);
+            std::string const label = fmt::format("{}::Case::{}", type, case_name(one, protocol));
             std::vector<LoweredArm const*> matching;
             for (LoweredArm const& arm : arms_) {
                 auto const& cases = arm.arm->cases;
@@ -115,7 +117,7 @@ private:
             std::string const part = locals_.make("message");
             entry.body.push_back(
                 cpp::declare("auto&", part,
-                             cpp::call("janus::get<" + std::to_string(at) + ">",
+                             cpp::call(fmt::format("janus::get<{}>", at),
                                        {cpp::field(cpp::name(names_.message), "value")})));
             entry.body.push_back(choose_case(actor_.protocols[at], part, falls));
             locals_.close();
@@ -159,7 +161,7 @@ private:
         Case const& one = subject.one;
         std::string const type = case_type(module_, subject.protocol, one);
         cpp::Expr const payload =
-            cpp::call("janus::as<" + type + ">", {cpp::name(subject.message)});
+            cpp::call(fmt::format("janus::as<{}>", type), {cpp::name(subject.message)});
         std::vector<cpp::Expr> fields;
         std::string names_text;
         if (structured(one, matching)) {
@@ -169,7 +171,7 @@ private:
                 names_text += (names_text.empty() ? "" : ", ") + name;
                 fields.push_back(cpp::name(name));
             }
-            body.push_back(cpp::declare("auto&", "[" + names_text + "]", payload));
+            body.push_back(cpp::declare("auto&", fmt::format("[{}]", names_text), payload));
         }
         for (LoweredArm const* arm : matching) {
             for (Pattern* pattern : alternatives(one, *arm->arm->pattern)) {
@@ -283,7 +285,7 @@ private:
         std::string errors;
         for (TypeRef error : arm.resumes)
             errors += (errors.empty() ? "" : ", ") + module_.spell(error);
-        return "janus::resume_after<" + errors + ">";
+        return fmt::format("janus::resume_after<{}>", errors);
     }
 
     Stmts call(Arm const& arm, cpp::Expr called) const

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -43,7 +45,7 @@ private:
     {
         std::string const stem = name;
         for (int number = 2; taken_.contains(name); ++number)
-            name = stem + "_" + std::to_string(number);
+            name = fmt::format("{}_{}", stem, number);
         taken_.insert(name);
         return name;
     }
@@ -86,7 +88,7 @@ private:
         }
         made.comments =
             module_.comments.take(module_.comments.gap_before(arm.span.begin), arm.span.begin);
-        made.comments.push_back("// | " + module_.comments.text(arm.head) + " =>");
+        made.comments.push_back(fmt::format("// | {} =>", module_.comments.text(arm.head)));
         made.body = body.lower(*arm.body, std::move(usage));
         functions_.push_back(std::move(made));
         arms_.push_back(std::move(lowered));
@@ -239,7 +241,7 @@ private:
             body.push_back(std::move(statement));
         cpp::Expr waiting = cpp::method(cpp::name(made_.inbox), "receive_for",
                                         {as_time(*actor_.after_timeout, std::move(limit))});
-        body.push_back(cpp::declare("janus::Option<" + made_.message + ">", option,
+        body.push_back(cpp::declare(fmt::format("janus::Option<{}>", made_.message), option,
                                     cpp::prefix("co_await ", std::move(waiting))));
         Stmts idle;
         if (actor_.after_suspends) {

@@ -11,6 +11,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -19,7 +21,7 @@ std::string stored_name(ModuleContext const& module, std::string_view name)
 {
     std::string path = module.module.path;
     std::replace(path.begin(), path.end(), '/', '.');
-    return path + "." + std::string(name);
+    return fmt::format("{}.{}", path, name);
 }
 
 void lower_parameters(ModuleContext const& module, std::vector<Local*> const& declared,
@@ -113,8 +115,8 @@ private:
     {
         cpp::Field member;
         member.name = module_.names.cache(&actor_);
-        member.type = "janus::Cache<" + module_.spell(actor_.cache_key) + ", " +
-                      module_.spell(actor_.cache_value) + ">";
+        member.type = fmt::format("janus::Cache<{}, {}>", module_.spell(actor_.cache_key),
+                                  module_.spell(actor_.cache_value));
         member.stored = false;
         made_.state.push_back(std::move(member));
     }
@@ -266,8 +268,8 @@ private:
                     all = all && (!takes || arm.reentrant);
                 }
                 if (some && all)
-                    made_.reentrant.push_back(std::string(protocol->variants->name) + "." +
-                                              std::string(one.name));
+                    made_.reentrant.push_back(
+                        fmt::format("{}.{}", protocol->variants->name, one.name));
             }
         }
     }

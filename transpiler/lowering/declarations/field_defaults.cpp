@@ -8,6 +8,8 @@
 #include <span>
 #include <string_view>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -134,7 +136,7 @@ void add_functions(ModuleContext& module, Fields const& fields, std::string cons
 std::string field_type(ModuleContext const& module, Field const& field)
 {
     std::string type = module.spell(field.type);
-    return field.boxed ? "janus::Box<" + type + ">" : type;
+    return field.boxed ? fmt::format("janus::Box<{}>", type) : type;
 }
 
 NameSet names_of_cases(Variants const& variants)
@@ -178,8 +180,8 @@ std::vector<cpp::Function> default_functions(ModuleContext& module, Variants con
     std::vector<cpp::Function> functions;
     for (Case const& one : declared.cases)
         add_functions(module, one.fields,
-                      module.names.simple(&declared) + type.template_arguments +
-                          "::" + case_name(one, declared),
+                      fmt::format("{}{}::{}", module.names.simple(&declared),
+                                  type.template_arguments, case_name(one, declared)),
                       type.template_head, functions);
     module.hidden.clear();
     return functions;

@@ -9,6 +9,8 @@
 #include <unordered_set>
 #include <utility>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 namespace {
 
@@ -253,8 +255,8 @@ std::string declaration_of(Entity const& entity, EntityNames const& names, bool 
     for (TypeParameter const& parameter : generics)
         parameters.push_back(spell_name(parameter.name));
     std::string const head = template_head(parameters);
-    return "namespace " + names.name_space(entity.module) + " { " + head +
-           (head.empty() ? "" : " ") + "struct " + names.simple(&entity) + "; }";
+    return fmt::format("namespace {} {{ {}{}struct {}; }}", names.name_space(entity.module), head,
+                       head.empty() ? "" : " ", names.simple(&entity));
 }
 
 void declare(Entity const& entity, EntityNames const& names, std::vector<std::string>& declarations)

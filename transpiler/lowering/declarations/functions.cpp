@@ -9,6 +9,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -133,7 +135,7 @@ std::vector<cpp::Function> lower_c_function(ModuleContext& module, Function cons
     if (function.result->kind == TypeKind::never)
         for (cpp::Function* const made : {&symbol, &wrapper})
             made->result.insert(0, "[[noreturn]] ");
-    symbol.suffix = " JANUS_C_SYMBOL(" + quoted(function.cpp_name) + ")";
+    symbol.suffix = fmt::format(" JANUS_C_SYMBOL({})", quoted(function.cpp_name));
     LocalNames names = names_around(module);
     names.open();
     std::vector<cpp::Expr> arguments;
@@ -172,7 +174,7 @@ void lower_global(ModuleContext& module, Global& global, cpp::Unit& unit)
     made.name = module.names.simple(&global);
     made.type = module.spell(global.type);
     if (global.deferred) {
-        made.type = "janus::Lazy<" + made.type + ">";
+        made.type = fmt::format("janus::Lazy<{}>", made.type);
         made.value = cpp::construct(made.type, {});
         return unit.globals.push_back(std::move(made));
     }

@@ -1,5 +1,7 @@
 #include "lowering/declarations/supervisors.hpp"
 
+#include <fmt/format.h>
+
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/declarations/actors.hpp"
 #include "lowering/declarations/functions.hpp"
@@ -191,8 +193,8 @@ private:
             return "janus::os_process";
         Entity const& entity =
             child.actor ? static_cast<Entity const&>(*child.actor) : *child.supervisor;
-        return (child.pool ? "janus::pool<" : "janus::child<") +
-               module_.spell(entity, child.type_arguments) + ">";
+        return fmt::format("{}{}>", child.pool ? "janus::pool<" : "janus::child<",
+                           module_.spell(entity, child.type_arguments));
     }
 
     cpp::Expr limits(ChildSpec& child, cpp::Expr made)

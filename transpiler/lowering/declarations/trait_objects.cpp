@@ -6,6 +6,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -70,9 +72,9 @@ cpp::DataType lower_trait(ModuleContext& module, Trait const& trait)
     for (Function const* method : dynamic_methods(trait)) {
         made.methods.push_back(virtual_method(module, *method));
         TypeRef const declaring = method->owner->bounds[0];
-        made.method_impls.push_back("janus::Impl<" +
-                                    module.spell(*declaring->trait, declaring->arguments) + ", " +
-                                    made.held + ">");
+        made.method_impls.push_back(
+            fmt::format("janus::Impl<{}, {}>",
+                        module.spell(*declaring->trait, declaring->arguments), made.held));
     }
     module.parameter_spellings.clear();
     module.hidden.clear();

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -80,7 +82,7 @@ std::string shape(TypeRef type)
     if (type->structure || type->variants)
         text += type->structure ? type->structure->name : type->variants->name;
     for (TypeRef const argument : type->arguments)
-        text += "[" + shape(argument) + "]";
+        text += fmt::format("[{}]", shape(argument));
     return text;
 }
 
@@ -90,7 +92,8 @@ void EntityNames::add_function(Module const& module, Function const& function)
 {
     std::string name = spell_name(wanted_name(function));
     if (function.owner != nullptr && function.is_static && !is_trait_method(function))
-        name = spell_name(snake_case(to_string(function.owner)) + "_" + wanted_name(function));
+        name = spell_name(
+            fmt::format("{}_{}", snake_case(to_string(function.owner)), wanted_name(function)));
     // A function must not hide a type, nor repeat another one that takes the same types.
     std::string parameters;
     for (Local const* parameter : function.parameters)

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <cstdio>
 
+#include <fmt/format.h>
+
 namespace janus::lowering {
 
 using namespace semantics;
@@ -22,9 +24,9 @@ std::string hex(std::uint64_t value)
 std::string character(std::uint64_t code)
 {
     if (code == '\'' || code == '\\')
-        return std::string("U'\\") + static_cast<char>(code) + "'";
+        return fmt::format("U'\\{}'", static_cast<char>(code));
     if (code >= 0x20 && code < 0x7f)
-        return std::string("U'") + static_cast<char>(code) + "'";
+        return fmt::format("U'{}'", static_cast<char>(code));
     return "char32_t{" + hex(code) + "}";
 }
 
@@ -57,7 +59,7 @@ cpp::Expr integer_literal(ModuleContext const& module, Integer const& literal, b
     if (is_float(literal.type))
         return cpp::name(digits + (literal.type->kind == TypeKind::f32 ? ".0F" : ".0"));
     if (literal.type->kind == TypeKind::parameter) // T: Numeric
-        return cpp::call("static_cast<" + module.spell(literal.type) + ">",
+        return cpp::call(fmt::format("static_cast<{}>", module.spell(literal.type)),
                          {cpp::name(std::move(digits))});
     if (!typed || !is_integer(literal.type))
         return cpp::literal(std::move(digits), cpp::Literal::number);
@@ -129,11 +131,11 @@ cpp::Expr text_literal(std::string_view text, bool bytes, bool typed)
         literal += "\"";
     }
     if (nul || bytes)
-        literal = "std::string_view(" + literal + ", " + std::to_string(text.size()) + ")";
+        literal = fmt::format("std::string_view({}, {})", literal, text.size());
     if (bytes)
-        return cpp::name("janus::Bytes(" + literal + ")");
+        return cpp::name(fmt::format("janus::Bytes({})", literal));
     if (typed)
-        return cpp::name("janus::String(" + literal + ")");
+        return cpp::name(fmt::format("janus::String({})", literal));
     return cpp::literal(std::move(literal), cpp::Literal::text);
 }
 

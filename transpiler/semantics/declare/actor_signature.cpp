@@ -296,7 +296,7 @@ void ActorSignature::stored_name()
         return;
     std::string path = scope_.module->path;
     std::replace(path.begin(), path.end(), '/', '.');
-    actor_.options.stored_name = path + "." + std::string(actor_.name);
+    actor_.options.stored_name = fmt::format("{}.{}", path, actor_.name);
 }
 
 void ActorSignature::run()

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 namespace {
@@ -68,7 +70,7 @@ Struct* record_type(Environment& environment, ModuleScope& scope, std::vector<Fi
 {
     std::string key = std::to_string(scope.module->file);
     for (Field const& field : fields)
-        key += ", " + std::string(field.name) + ": " + to_string(field.type);
+        key += fmt::format(", {}: {}", field.name, to_string(field.type));
     Struct*& known = environment.records[key];
     if (known)
         return known;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 namespace {
@@ -27,7 +29,7 @@ template <class Fields> std::string record(Fields const& fields, std::vector<std
     std::vector<std::string> shown;
     for (std::size_t i = 0; i < parts.size(); ++i) {
         if (parts[i] != "_")
-            shown.push_back(std::string{fields[i].name} + ": " + parts[i]);
+            shown.push_back(fmt::format("{}: {}", fields[i].name, parts[i]));
     }
     if (shown.size() < parts.size())
         shown.push_back("..");
@@ -41,8 +43,8 @@ std::string case_text(Constructor const& constructor, std::vector<std::string> c
     text += "." + std::string{case_.name};
     if (all_wildcards(parts)) // The name alone matches any payload.
         return text;
-    return case_.tuple ? text + "(" + joined(parts) + ")"
-                       : text + " " + record(case_.fields, parts);
+    return case_.tuple ? fmt::format("{}({})", text, joined(parts))
+                       : fmt::format("{} {}", text, record(case_.fields, parts));
 }
 
 std::string decimal(SortableInteger magnitude)
@@ -69,10 +71,12 @@ std::string interval_text(TypeRef type, Constructor const& interval)
         return "_";
     if (type->kind == TypeKind::character) {
         bool plain = interval.low == interval.high && interval.low > ' ' && interval.low < 0x7F;
-        return plain ? std::string{"'"} + static_cast<char>(interval.low) + "'" : "_";
+        return plain ? fmt::format("'{}'", static_cast<char>(interval.low)) : "_";
     }
     std::string low = number_text(type, interval.low);
-    return interval.low == interval.high ? low : low + ".." + number_text(type, interval.high);
+    return interval.low == interval.high
+               ? low
+               : fmt::format("{}..{}", low, number_text(type, interval.high));
 }
 
 } // namespace
@@ -84,10 +88,10 @@ std::string pattern_text(TypeRef type, Constructor const& constructor,
     switch (constructor.kind) {
     case Kind::whole:
         if (type->kind == TypeKind::tuple)
-            return "(" + joined(parts) + ")";
+            return fmt::format("({})", joined(parts));
         return all_wildcards(parts) ? "_"
-                                    : std::string{type->structure->name} + " " +
-                                          record(type->structure->fields, parts);
+                                    : fmt::format("{} {}", type->structure->name,
+                                                  record(type->structure->fields, parts));
     case Kind::truth:
         return constructor.low != 0 ? "true" : "false";
     case Kind::case_:
@@ -95,18 +99,18 @@ std::string pattern_text(TypeRef type, Constructor const& constructor,
     case Kind::none:
         return "None";
     case Kind::some:
-        return "Some(" + joined(parts) + ")";
+        return fmt::format("Some({})", joined(parts));
     case Kind::ok:
-        return "Ok(" + joined(parts) + ")";
+        return fmt::format("Ok({})", joined(parts));
     case Kind::error:
-        return "Err(" + joined(parts) + ")";
+        return fmt::format("Err({})", joined(parts));
     case Kind::interval:
         return interval_text(type, constructor);
     case Kind::length: {
         auto elements = parts;
         if (constructor.open)
             elements.emplace_back("..");
-        return "[" + joined(elements) + "]";
+        return fmt::format("[{}]", joined(elements));
     }
     case Kind::text:
     case Kind::other:

@@ -8,6 +8,8 @@
 #include <stdexcept>
 #include <string>
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 namespace {
@@ -24,9 +26,9 @@ ast::Module const& parse_part(Environment& environment, std::string name, std::s
     // P0015 reports a method without a body, which the prelude is allowed to have.
     for (Diagnostic const& problem : problems.sorted())
         if (problem.code != Code::P0015)
-            throw std::logic_error("the prelude does not parse at line " +
-                                   std::to_string(file.position(problem.span.begin).line) + ": " +
-                                   problem.message);
+            throw std::logic_error(fmt::format("the prelude does not parse at line {}: {}",
+                                               file.position(problem.span.begin).line,
+                                               problem.message));
     return environment.program.prelude_syntax.back();
 }
 

@@ -1,5 +1,7 @@
 #include "semantics/program/dump.hpp"
 
+#include <fmt/format.h>
+
 #include "semantics/program/expression_dump.hpp"
 
 namespace janus::semantics {
@@ -12,15 +14,18 @@ public:
     void module(Module const& module);
 
 private:
-    void line(std::string const& text) { out_ += dump_indentation(depth_) + text + "\n"; }
+    void line(std::string const& text)
+    {
+        out_ += fmt::format("{}{}\n", dump_indentation(depth_), text);
+    }
     void code(std::string const& head, Expr const* body)
     {
-        line(head + " " + dump_expression(body, depth_));
+        line(fmt::format("{} {}", head, dump_expression(body, depth_)));
     }
     void option(std::string const& name, Expr const* value)
     {
         if (value)
-            line(name + ": " + dump_expression(value, depth_));
+            line(fmt::format("{}: {}", name, dump_expression(value, depth_)));
     }
     void declaration(Declaration const& declaration);
     void structure(Struct const& structure);
@@ -61,8 +66,9 @@ std::string field_text(Field const& field, int depth)
 {
     std::string text = field.transient ? "transient " : "";
     text += field.boxed ? "boxed " : "";
-    text += std::string{field.name} + ": " + dump_type(field.type);
-    return field.initial ? text + " = " + dump_expression(field.initial, depth) : text;
+    text += fmt::format("{}: {}", field.name, dump_type(field.type));
+    return field.initial ? fmt::format("{} = {}", text, dump_expression(field.initial, depth))
+                         : text;
 }
 
 std::string case_text(Case const& case_, int depth)
@@ -74,7 +80,7 @@ std::string case_text(Case const& case_, int depth)
     for (Field const& field : case_.fields)
         fields += (fields.empty() ? "" : ", ") + field_text(field, depth);
     if (!fields.empty())
-        text += case_.tuple ? "(" + fields + ")" : " { " + fields + " }";
+        text += case_.tuple ? fmt::format("({})", fields) : " { " + fields + " }";
     if (case_.reply_field >= 0)
         text += " asks " + std::to_string(case_.reply_field);
     return text;
@@ -102,7 +108,7 @@ std::string locals_text(std::vector<Local*> const& locals)
     std::string text;
     for (Local const* local : locals)
         text += (text.empty() ? "" : ", ") + dump_local(*local);
-    return "(" + text + ")";
+    return fmt::format("({})", text);
 }
 
 /// Returns the prefix for code that may suspend.
@@ -122,7 +128,7 @@ void ProgramDump::module(Module const& module)
     for (Declaration const& each : module.declarations)
         declaration(each);
     for (Test const& test : module.tests)
-        code("test \"" + std::string{test.title} + "\"", test.function->body);
+        code(fmt::format("test \"{}\"", test.title), test.function->body);
     if (module.main)
         line("entry " + dump_function_name(*module.main));
     --depth_;
@@ -144,8 +150,8 @@ void ProgramDump::declaration(Declaration const& declaration)
         impl(*declaration.impl);
         break;
     case Declaration::Kind::unique:
-        line("type " + dump_type(declaration.unique) + " = unique " +
-             dump_type(declaration.unique->arguments[0]));
+        line(fmt::format("type {} = unique {}", dump_type(declaration.unique),
+                         dump_type(declaration.unique->arguments[0])));
         break;
     case Declaration::Kind::function:
         function(*declaration.function);
@@ -153,7 +159,8 @@ void ProgramDump::declaration(Declaration const& declaration)
     case Declaration::Kind::global: {
         Global const& global = *declaration.global;
         std::string name{global.name};
-        code((global.mutable_ ? "var " : "let ") + name + ": " + dump_type(global.type) + " =",
+        code(fmt::format("{}{}: {} =", global.mutable_ ? "var " : "let ", name,
+                         dump_type(global.type)),
              global.initial);
         break;
     }
@@ -173,7 +180,7 @@ void ProgramDump::field(Field const& field)
 
 void ProgramDump::structure(Struct const& structure)
 {
-    line("struct " + std::string{structure.name} + generics_text(structure.generics));
+    line(fmt::format("struct {}{}", structure.name, generics_text(structure.generics)));
     ++depth_;
     for (Field const& each : structure.fields)
         field(each);
@@ -184,9 +191,8 @@ void ProgramDump::structure(Struct const& structure)
 
 void ProgramDump::variants(Variants const& variants)
 {
-    line(std::string{variants.recursive ? "recursive " : ""} +
-         std::string{kind_name(variants.kind)} + " " + std::string{variants.name} +
-         generics_text(variants.generics));
+    line(fmt::format("{}{} {}{}", variants.recursive ? "recursive " : "", kind_name(variants.kind),
+                     variants.name, generics_text(variants.generics)));
     ++depth_;
     for (Case const& case_ : variants.cases)
         line(case_text(case_, depth_));
@@ -197,7 +203,7 @@ void ProgramDump::variants(Variants const& variants)
 
 void ProgramDump::trait(Trait const& trait)
 {
-    std::string text = "trait " + std::string{trait.name} + generics_text(trait.generics);
+    std::string text = fmt::format("trait {}{}", trait.name, generics_text(trait.generics));
     for (std::size_t i = 0; i < trait.supertraits.size(); ++i)
         text += (i == 0 ? ": " : ", ") + trait_name(trait.supertraits[i]);
     line(text);
@@ -210,7 +216,7 @@ void ProgramDump::trait(Trait const& trait)
 void ProgramDump::impl(Impl const& impl)
 {
     std::string trait = impl.trait ? trait_name(impl.as_trait) + " for " : "";
-    line("impl" + generics_text(impl.generics) + " " + trait + dump_type(impl.type));
+    line(fmt::format("impl{} {}{}", generics_text(impl.generics), trait, dump_type(impl.type)));
     ++depth_;
     for (Function const* method : impl.methods)
         function(*method);
@@ -219,9 +225,10 @@ void ProgramDump::impl(Impl const& impl)
 
 void ProgramDump::function(Function const& function)
 {
-    std::string head = waiting(function.suspends) + (function.is_static ? "static " : "") +
-                       "func " + dump_function_name(function) + generics_text(function.generics) +
-                       dump_parameters(function, depth_) + " -> " + dump_type(function.result);
+    std::string head = fmt::format("{}{}func {}{}{} -> {}", waiting(function.suspends),
+                                   function.is_static ? "static " : "",
+                                   dump_function_name(function), generics_text(function.generics),
+                                   dump_parameters(function, depth_), dump_type(function.result));
     if (!function.cpp_name.empty())
         head += " = " + function.cpp_name;
     if (function.body)
@@ -232,7 +239,7 @@ void ProgramDump::function(Function const& function)
 
 void ProgramDump::grain_options(ActorOptions const& options)
 {
-    line("stored as " + options.stored_name + " revision " + std::to_string(options.revision));
+    line(fmt::format("stored as {} revision {}", options.stored_name, options.revision));
     if (options.idle_timeout_ms)
         line("idle timeout " + std::to_string(*options.idle_timeout_ms));
     for (std::string_view capability : options.capabilities)
@@ -262,7 +269,7 @@ void ProgramDump::actor(Actor const& actor)
 void ProgramDump::receive(Actor const& actor)
 {
     for (Arm const& arm : actor.arms) {
-        std::string head = waiting(arm.suspends) + "| " + dump_pattern(arm.pattern);
+        std::string head = fmt::format("{}| {}", waiting(arm.suspends), dump_pattern(arm.pattern));
         if (arm.guard)
             head += " when " + dump_expression(arm.guard, depth_);
         if (arm.acknowledgement)
@@ -271,17 +278,18 @@ void ProgramDump::receive(Actor const& actor)
     }
     if (actor.message_body) {
         std::string name = actor.message_local ? dump_local(*actor.message_local) : "_";
-        code(waiting(actor.message_suspends) + "receive " + name, actor.message_body);
+        code(fmt::format("{}receive {}", waiting(actor.message_suspends), name),
+             actor.message_body);
     }
     if (actor.after_body)
-        code(waiting(actor.after_suspends) + "after " +
-                 dump_expression(actor.after_timeout, depth_) + " =>",
+        code(fmt::format("{}after {} =>", waiting(actor.after_suspends),
+                         dump_expression(actor.after_timeout, depth_)),
              actor.after_body);
 }
 
 void ProgramDump::supervisor(Supervisor const& supervisor)
 {
-    line("supervisor " + std::string{supervisor.name} + locals_text(supervisor.parameters));
+    line(fmt::format("supervisor {}{}", supervisor.name, locals_text(supervisor.parameters)));
     ++depth_;
     constexpr char const* strategies[] = {"one_for_one", "one_for_all", "rest_for_one"};
     constexpr char const* shutdowns[] = {"never", "any_significant", "all_significant"};
@@ -304,10 +312,10 @@ void ProgramDump::child(ChildSpec const& child)
 {
     constexpr char const* restarts[] = {"permanent", "transient", "temporary"};
     Entity const* entity = child.actor ? static_cast<Entity const*>(child.actor) : child.supervisor;
-    std::string text = "child " + (entity ? std::string{entity->name} : "os_process") + "(";
+    std::string text = fmt::format("child {}(", entity ? std::string{entity->name} : "os_process");
     for (std::size_t i = 0; i < child.arguments.size(); ++i)
         text += (i == 0 ? "" : ", ") + dump_expression(child.arguments[i], depth_);
-    text += ") id \"" + child.id + "\" " + restarts[static_cast<int>(child.restart)];
+    text += fmt::format(") id \"{}\" {}", child.id, restarts[static_cast<int>(child.restart)]);
     text += child.significant ? " significant" : "";
     text += child.pool ? " pool" : "";
     text += child.restart_on_pledge ? " restart_on_pledge" : "";

@@ -5,6 +5,8 @@
 #include <array>
 #include <charconv>
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 namespace {
@@ -92,7 +94,8 @@ std::string intrinsic_text(IntrinsicCall const& call, int depth)
         text += " " + std::string{call.supervisor->name};
     if (!call.text.empty())
         text += " " + escaped(call.text);
-    return text + (call.in_loop ? " in loop" : "") + "(" + joined(call.arguments, depth) + ")";
+    return fmt::format("{}{}({})", text, call.in_loop ? " in loop" : "",
+                       joined(call.arguments, depth));
 }
 
 /// Formats a block as `do`, its indented lines and `end`.
@@ -100,10 +103,12 @@ std::string block_text(Block const& block, int depth)
 {
     std::string text = "do\n";
     for (Stmt const* statement : block.statements)
-        text += dump_indentation(depth + 1) + dump_statement(*statement, depth + 1) + "\n";
+        text += fmt::format("{}{}\n", dump_indentation(depth + 1),
+                            dump_statement(*statement, depth + 1));
     if (block.value)
-        text += dump_indentation(depth + 1) + dump_expression(block.value, depth + 1) + "\n";
-    return text + dump_indentation(depth) + "end";
+        text += fmt::format("{}{}\n", dump_indentation(depth + 1),
+                            dump_expression(block.value, depth + 1));
+    return fmt::format("{}{}end", text, dump_indentation(depth));
 }
 
 std::string match_text(Match const& match, int depth)
@@ -114,7 +119,7 @@ std::string match_text(Match const& match, int depth)
         text += dump_indentation(depth + 1) + dump_pattern(arm.pattern);
         if (arm.guard)
             text += " when " + dump_expression(arm.guard, depth + 1);
-        text += " => " + dump_expression(arm.body, depth + 1) + "\n";
+        text += fmt::format(" => {}\n", dump_expression(arm.body, depth + 1));
     }
     return text + dump_indentation(depth) + "}";
 }
@@ -123,8 +128,9 @@ std::string if_text(If const& node, int depth)
 {
     std::string text = "if ";
     if (node.pattern)
-        text += "let " + dump_pattern(node.pattern) + " = ";
-    text += dump_expression(node.condition, depth) + " then " + dump_expression(node.then, depth);
+        text += fmt::format("let {} = ", dump_pattern(node.pattern));
+    text += fmt::format("{} then {}", dump_expression(node.condition, depth),
+                        dump_expression(node.then, depth));
     if (node.otherwise)
         text += " else " + dump_expression(node.otherwise, depth);
     return text;
@@ -136,9 +142,9 @@ std::string closure_text(Closure const& closure, int depth)
     for (Local const* local : closure.captures)
         captures += (captures.empty() ? "" : ", ") + name_of(local);
     Function const& function = *closure.function;
-    return std::string{function.suspends ? "async " : ""} + "fn[" + captures + "]" +
-           dump_parameters(function, depth) + " -> " + dump_type(function.result) + " " +
-           dump_expression(function.body, depth);
+    return fmt::format("{}fn[{}]{} -> {} {}", function.suspends ? "async " : "", captures,
+                       dump_parameters(function, depth), dump_type(function.result),
+                       dump_expression(function.body, depth));
 }
 
 std::string interpolation_text(Interpolation const& node, int depth)
@@ -172,7 +178,7 @@ std::string place_text(Expr const& node, int depth)
     case ExprKind::unit:
         return "()";
     case ExprKind::none:
-        return "None[" + dump_type(node.type) + "]";
+        return fmt::format("None[{}]", dump_type(node.type));
     case ExprKind::local:
         return name_of(as<LocalRef>(node).local);
     case ExprKind::global:
@@ -180,23 +186,23 @@ std::string place_text(Expr const& node, int depth)
     case ExprKind::self_reference:
         return "self";
     case ExprKind::function_reference:
-        return "&" + dump_function_name(*as<FunctionRef>(node).function) +
-               type_arguments(as<FunctionRef>(node).type_arguments);
+        return fmt::format("&{}{}", dump_function_name(*as<FunctionRef>(node).function),
+                           type_arguments(as<FunctionRef>(node).type_arguments));
     case ExprKind::field:
-        return dump_expression(as<FieldAccess>(node).base, depth) + "." +
-               std::string{as<FieldAccess>(node).field->name};
+        return fmt::format("{}.{}", dump_expression(as<FieldAccess>(node).base, depth),
+                           as<FieldAccess>(node).field->name);
     case ExprKind::tuple_element:
-        return dump_expression(as<TupleElement>(node).base, depth) + "." +
-               std::to_string(as<TupleElement>(node).index);
+        return fmt::format("{}.{}", dump_expression(as<TupleElement>(node).base, depth),
+                           as<TupleElement>(node).index);
     case ExprKind::index:
-        return dump_expression(as<Index>(node).base, depth) + "[" +
-               dump_expression(as<Index>(node).index, depth) + "]";
+        return fmt::format("{}[{}]", dump_expression(as<Index>(node).base, depth),
+                           dump_expression(as<Index>(node).index, depth));
     case ExprKind::slice: {
         auto const& slice = as<Slice>(node);
-        return dump_expression(slice.base, depth) + "[" +
-               (slice.low ? dump_expression(slice.low, depth) : "") +
-               (slice.exclusive ? "..<" : "..=") +
-               (slice.high ? dump_expression(slice.high, depth) : "") + "]";
+        return fmt::format(
+            "{}[{}{}{}]", dump_expression(slice.base, depth),
+            slice.low ? dump_expression(slice.low, depth) : "",
+            slice.exclusive ? "..<" : "..=", slice.high ? dump_expression(slice.high, depth) : "");
     }
     default:
         return "";
@@ -210,12 +216,12 @@ std::string construction_text(Expr const& node, int depth)
     case ExprKind::construct:
         return dump_type(node.type) + " { " + joined(as<Construct>(node).fields, depth) + " }";
     case ExprKind::construct_case:
-        return dump_type(node.type) + "." + std::string{as<ConstructCase>(node).case_->name} + "(" +
-               joined(as<ConstructCase>(node).fields, depth) + ")";
+        return fmt::format("{}.{}({})", dump_type(node.type), as<ConstructCase>(node).case_->name,
+                           joined(as<ConstructCase>(node).fields, depth));
     case ExprKind::enum_case:
-        return dump_type(node.type) + "." + std::string{as<EnumCase>(node).case_->name};
+        return fmt::format("{}.{}", dump_type(node.type), as<EnumCase>(node).case_->name);
     case ExprKind::tuple:
-        return "(" + joined(as<Many>(node).elements, depth) + ")";
+        return fmt::format("({})", joined(as<Many>(node).elements, depth));
     case ExprKind::list:
         return dump_type(node.type) + "{" + joined(as<Many>(node).elements, depth) + "}";
     case ExprKind::repeat:
@@ -225,8 +231,8 @@ std::string construction_text(Expr const& node, int depth)
         return dump_type(node.type) + "{" + joined(as<MapLiteral>(node).entries, depth) + "}";
     case ExprKind::range: {
         auto const& range = as<RangeValue>(node);
-        return "(" + dump_expression(range.low, depth) + (range.exclusive ? "..<" : "..=") +
-               dump_expression(range.high, depth) + ")";
+        return fmt::format("({}{}{})", dump_expression(range.low, depth),
+                           range.exclusive ? "..<" : "..=", dump_expression(range.high, depth));
     }
     case ExprKind::interpolation:
         return interpolation_text(as<Interpolation>(node), depth);
@@ -243,43 +249,44 @@ std::string operator_text(Expr const& node, int depth)
     switch (node.kind) {
     case ExprKind::call: {
         auto const& call = as<Call>(node);
-        return dump_function_name(*call.function) + type_arguments(call.type_arguments) + "(" +
-               joined(call.arguments, depth) + ")" + (call.function->suspends ? "~" : "");
+        return fmt::format("{}{}({}){}", dump_function_name(*call.function),
+                           type_arguments(call.type_arguments), joined(call.arguments, depth),
+                           call.function->suspends ? "~" : "");
     }
     case ExprKind::call_value:
-        return "call " + text(as<CallValue>(node).callee) + "(" +
-               joined(as<CallValue>(node).arguments, depth) + ")";
+        return fmt::format("call {}({})", text(as<CallValue>(node).callee),
+                           joined(as<CallValue>(node).arguments, depth));
     case ExprKind::unary: {
         auto op = as<Unary>(node).op;
         char const* sign = op == UnaryOp::negate ? "-" : op == UnaryOp::not_ ? "not " : "~";
-        return "(" + (sign + text(as<Unary>(node).operand)) + ")";
+        return fmt::format("({}{})", sign, text(as<Unary>(node).operand));
     }
     case ExprKind::binary: {
         auto const& binary = as<Binary>(node);
-        return "(" + text(binary.left) + " " + name_text(binary.op) + " " + text(binary.right) +
-               ")";
+        return fmt::format("({} {} {})", text(binary.left), name_text(binary.op),
+                           text(binary.right));
     }
     case ExprKind::and_:
     case ExprKind::or_:
-        return "(" + text(as<Logical>(node).left) +
-               (node.kind == ExprKind::and_ ? " and " : " or ") + text(as<Logical>(node).right) +
-               ")";
+        return fmt::format("({}{}{})", text(as<Logical>(node).left),
+                           node.kind == ExprKind::and_ ? " and " : " or ",
+                           text(as<Logical>(node).right));
     case ExprKind::convert:
-        return name_text(as<Convert>(node).conversion) + "[" + dump_type(node.type) + "](" +
-               text(as<Convert>(node).operand) + ")";
+        return fmt::format("{}[{}]({})", name_text(as<Convert>(node).conversion),
+                           dump_type(node.type), text(as<Convert>(node).operand));
     case ExprKind::intrinsic:
         return intrinsic_text(as<IntrinsicCall>(node), depth);
     case ExprKind::propagate:
         return text(as<Propagate>(node).operand) + (as<Propagate>(node).option ? "?none" : "?");
     case ExprKind::catch_:
-        return "(" + text(as<Catch>(node).operand) + " catch |" + name_of(as<Catch>(node).binding) +
-               "| " + text(as<Catch>(node).handler) + ")";
+        return fmt::format("({} catch |{}| {})", text(as<Catch>(node).operand),
+                           name_of(as<Catch>(node).binding), text(as<Catch>(node).handler));
     case ExprKind::coalesce:
-        return "(" + text(as<Coalesce>(node).operand) + " ?? " +
-               text(as<Coalesce>(node).otherwise) + ")";
+        return fmt::format("({} ?? {})", text(as<Coalesce>(node).operand),
+                           text(as<Coalesce>(node).otherwise));
     case ExprKind::option_chain:
-        return "(" + text(as<OptionChain>(node).operand) + " ?. |" +
-               name_of(as<OptionChain>(node).local) + "| " + text(as<OptionChain>(node).body) + ")";
+        return fmt::format("({} ?. |{}| {})", text(as<OptionChain>(node).operand),
+                           name_of(as<OptionChain>(node).local), text(as<OptionChain>(node).body));
     default:
         return "";
     }
@@ -289,7 +296,7 @@ std::string control_text(Expr const& node, int depth)
 {
     auto jump = [&](std::string word) {
         Expr const* value = as<Jump>(node).value;
-        return value ? word + " " + dump_expression(value, depth) : word;
+        return value ? fmt::format("{} {}", word, dump_expression(value, depth)) : word;
     };
     switch (node.kind) {
     case ExprKind::if_:
@@ -310,12 +317,13 @@ std::string control_text(Expr const& node, int depth)
         auto const& select = as<Select>(node);
         std::string text = "select";
         for (SelectCase const& one : select.cases)
-            text += " case " + name_of(one.local) + " = " + dump_expression(one.channel, depth) +
-                    (one.value ? " <- " + dump_expression(one.value, depth) : std::string{}) + " " +
-                    dump_expression(one.body, depth);
+            text += fmt::format(
+                " case {} = {}{} {}", name_of(one.local), dump_expression(one.channel, depth),
+                one.value ? " <- " + dump_expression(one.value, depth) : std::string{},
+                dump_expression(one.body, depth));
         if (select.timeout)
-            text += " timeout " + dump_expression(select.timeout, depth) + " " +
-                    dump_expression(select.timeout_body, depth);
+            text += fmt::format(" timeout {} {}", dump_expression(select.timeout, depth),
+                                dump_expression(select.timeout_body, depth));
         if (select.default_body)
             text += " default " + dump_expression(select.default_body, depth);
         return text;
@@ -324,13 +332,13 @@ std::string control_text(Expr const& node, int depth)
         return "spawn " + dump_expression(as<SpawnTask>(node).closure, depth);
     case ExprKind::nursery: {
         auto const& nursery = as<NurseryBlock>(node);
-        std::string text =
-            "nursery |" + name_of(nursery.nursery) + "| " + dump_expression(nursery.body, depth);
+        std::string text = fmt::format("nursery |{}| {}", name_of(nursery.nursery),
+                                       dump_expression(nursery.body, depth));
         if (nursery.context)
             text += " with " + dump_expression(nursery.context->value, depth);
         if (nursery.handler)
-            text += " catch |" + name_of(nursery.error) + "| " +
-                    dump_expression(nursery.handler, depth);
+            text += fmt::format(" catch |{}| {}", name_of(nursery.error),
+                                dump_expression(nursery.handler, depth));
         return text;
     }
     default:
@@ -363,16 +371,16 @@ std::string dump_type(TypeRef type)
 
 std::string dump_local(Local const& local)
 {
-    return std::string{local.shared_cell ? "shared " : ""} + (local.mutable_ ? "var " : "") +
-           name_of(&local) + ": " + dump_type(local.type);
+    return fmt::format("{}{}{}: {}", local.shared_cell ? "shared " : "",
+                       local.mutable_ ? "var " : "", name_of(&local), dump_type(local.type));
 }
 
 std::string dump_function_name(Function const& function)
 {
     std::string name = function.name.empty() ? "(unnamed)" : std::string{function.name};
     if (function.owner)
-        return dump_type(function.owner) + "." + name;
-    return function.actor ? std::string{function.actor->name} + "." + name : name;
+        return fmt::format("{}.{}", dump_type(function.owner), name);
+    return function.actor ? fmt::format("{}.{}", function.actor->name, name) : name;
 }
 
 std::string dump_parameters(Function const& function, int depth)
@@ -383,7 +391,7 @@ std::string dump_parameters(Function const& function, int depth)
         if (i < function.defaults.size() && function.defaults[i])
             text += " = " + dump_expression(function.defaults[i], depth);
     }
-    return "(" + text + ")";
+    return fmt::format("({})", text);
 }
 
 } // namespace janus::semantics

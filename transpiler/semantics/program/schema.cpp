@@ -150,7 +150,7 @@ std::string schema_of(Actor const& actor)
     for (Local const* const parameter : actor.parameters)
         key.push_back(writer.type(parameter->type, {}));
     for (auto const& [name, definition] : writer.declared)
-        types.push_back("\n    " + json_string(name) + ": " + definition);
+        types.push_back(fmt::format("\n    {}: {}", json_string(name), definition));
     return fmt::format(R"({{
   "name": {}, "was": {}, "revision": {}, "migrates": {},
   "key": {},

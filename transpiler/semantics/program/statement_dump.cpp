@@ -1,5 +1,7 @@
 #include "semantics/program/expression_dump.hpp"
 
+#include <fmt/format.h>
+
 #include "semantics/program/operation_names.hpp"
 
 namespace janus::semantics {
@@ -12,13 +14,13 @@ std::string let_text(Let const& let, int depth)
     text += let.local    ? dump_local(*let.local)
             : let.global ? std::string(let.global->name)
                          : dump_pattern(let.pattern);
-    return let.value ? text + " = " + dump_expression(let.value, depth) : text;
+    return let.value ? fmt::format("{} = {}", text, dump_expression(let.value, depth)) : text;
 }
 
 std::string assign_text(Assign const& assign, int depth)
 {
     std::string sign = assign.compound ? std::string{name_of(assign.op)} : "";
-    sign = " " + sign + "= ";
+    sign = fmt::format(" {}= ", sign);
     return dump_expression(assign.target, depth) + sign + dump_expression(assign.value, depth);
 }
 
@@ -26,16 +28,16 @@ std::string while_text(While const& loop, int depth)
 {
     std::string text = "while ";
     if (loop.pattern)
-        text += "let " + dump_pattern(loop.pattern) + " = ";
+        text += fmt::format("let {} = ", dump_pattern(loop.pattern));
     text += loop.condition ? dump_expression(loop.condition, depth) : "true";
-    return text + " " + dump_expression(loop.body, depth);
+    return fmt::format("{} {}", text, dump_expression(loop.body, depth));
 }
 
 std::string defer_text(Defer const& defer, int depth)
 {
     std::string text = defer.on_error ? "errdefer " : "defer ";
     for (Let const* let : defer.evaluated)
-        text += "[" + let_text(*let, depth) + "] ";
+        text += fmt::format("[{}] ", let_text(*let, depth));
     return text + dump_expression(defer.body, depth);
 }
 
@@ -59,21 +61,21 @@ std::string list_text(ListPattern const& list)
     }
     if (!list.back.empty())
         text += ", " + joined(list.back);
-    return "[" + text + "]";
+    return fmt::format("[{}]", text);
 }
 
 std::string bits_text(BitsPattern const& bits)
 {
     std::string text;
     for (BitsPart const& part : bits.parts)
-        text += (text.empty() ? "" : ", ") +
-                (part.constant ? dump_expression(part.constant, 0)
-                 : part.local  ? dump_local(*part.local)
-                               : "_") +
-                ": " + std::to_string(part.width);
+        text += fmt::format("{}{}: {}", text.empty() ? "" : ", ",
+                            part.constant ? dump_expression(part.constant, 0)
+                            : part.local  ? dump_local(*part.local)
+                                          : "_",
+                            part.width);
     if (bits.has_rest)
         text += (text.empty() ? "..." : ", ...") + (bits.rest ? dump_local(*bits.rest) : "_");
-    return "<<" + text + ">>";
+    return fmt::format("<<{}>>", text);
 }
 
 std::string literal_text(LiteralPattern const& literal)
@@ -101,8 +103,9 @@ std::string dump_statement(Stmt const& statement, int depth)
         return while_text(as<While>(statement), depth);
     case StmtKind::for_: {
         auto const& loop = as<For>(statement);
-        return "for " + dump_pattern(loop.pattern) + " in " +
-               dump_expression(loop.iterable, depth) + " " + dump_expression(loop.body, depth);
+        return fmt::format("for {} in {} {}", dump_pattern(loop.pattern),
+                           dump_expression(loop.iterable, depth),
+                           dump_expression(loop.body, depth));
     }
     case StmtKind::defer:
         return defer_text(as<Defer>(statement), depth);
@@ -120,29 +123,29 @@ std::string dump_pattern(Pattern const* pattern)
     case PatternKind::binding: {
         auto const& binding = as<BindingPattern>(*pattern);
         std::string text = dump_local(*binding.local);
-        return binding.inner ? text + " @ " + dump_pattern(binding.inner) : text;
+        return binding.inner ? fmt::format("{} @ {}", text, dump_pattern(binding.inner)) : text;
     }
     case PatternKind::literal:
     case PatternKind::not_literal:
     case PatternKind::range:
         return literal_text(as<LiteralPattern>(*pattern));
     case PatternKind::tuple:
-        return "(" + joined(as<ManyPattern>(*pattern).elements) + ")";
+        return fmt::format("({})", joined(as<ManyPattern>(*pattern).elements));
     case PatternKind::either:
         return joined(as<ManyPattern>(*pattern).elements, " | ");
     case PatternKind::some:
-        return "Some(" + joined(as<ManyPattern>(*pattern).elements) + ")";
+        return fmt::format("Some({})", joined(as<ManyPattern>(*pattern).elements));
     case PatternKind::none:
         return "None";
     case PatternKind::ok:
-        return "Ok(" + joined(as<ManyPattern>(*pattern).elements) + ")";
+        return fmt::format("Ok({})", joined(as<ManyPattern>(*pattern).elements));
     case PatternKind::error:
-        return "Err(" + joined(as<ManyPattern>(*pattern).elements) + ")";
+        return fmt::format("Err({})", joined(as<ManyPattern>(*pattern).elements));
     case PatternKind::case_: {
         auto const& case_ = as<CasePattern>(*pattern);
         std::string text =
-            (case_.error ? to_string(case_.error) : "") + "." + std::string{case_.case_->name};
-        return case_.elements.empty() ? text : text + "(" + joined(case_.elements) + ")";
+            fmt::format("{}.{}", case_.error ? to_string(case_.error) : "", case_.case_->name);
+        return case_.elements.empty() ? text : fmt::format("{}({})", text, joined(case_.elements));
     }
     case PatternKind::structure:
         return to_string(pattern->type) + " { " + joined(as<StructPattern>(*pattern).elements) +

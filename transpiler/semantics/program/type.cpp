@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 namespace janus::semantics {
 
 namespace {
@@ -87,7 +89,7 @@ std::string with_arguments(std::string_view name, std::span<TypeRef const> argum
 {
     std::string text{name};
     if (!arguments.empty())
-        text += "[" + joined(arguments, ", ") + "]";
+        text += fmt::format("[{}]", joined(arguments, ", "));
     return text;
 }
 
@@ -96,7 +98,7 @@ std::string enclosed(TypeRef type, bool function_too)
 {
     bool loose = type->kind == TypeKind::result || type->kind == TypeKind::one_of ||
                  (function_too && type->kind == TypeKind::function);
-    return loose ? "(" + to_string(type) + ")" : to_string(type);
+    return loose ? fmt::format("({})", to_string(type)) : to_string(type);
 }
 
 std::string function_text(Type const& type)
@@ -104,8 +106,8 @@ std::string function_text(Type const& type)
     if (type.arguments.empty())
         return "fn()";
     auto parameters = type.arguments.first(type.arguments.size() - 1);
-    return (type.flag ? "async fn(" : "fn(") + joined(parameters, ", ") + ") -> " +
-           to_string(type.arguments.back());
+    return fmt::format("{}{}) -> {}", type.flag ? "async fn(" : "fn(", joined(parameters, ", "),
+                       to_string(type.arguments.back()));
 }
 
 std::string reference_text(Type const& type)
@@ -122,11 +124,12 @@ std::string composite_text(Type const& type)
     case TypeKind::option:
         return "?" + enclosed(type.arguments[0], true);
     case TypeKind::result:
-        return enclosed(type.arguments[0], true) + " ! " + enclosed(type.arguments[1], true);
+        return fmt::format("{} ! {}", enclosed(type.arguments[0], true),
+                           enclosed(type.arguments[1], true));
     case TypeKind::tuple:
-        return "(" + joined(type.arguments, ", ") + ")";
+        return fmt::format("({})", joined(type.arguments, ", "));
     case TypeKind::array:
-        return "[" + std::to_string(type.number) + "]" + enclosed(type.arguments[0], true);
+        return fmt::format("[{}]{}", type.number, enclosed(type.arguments[0], true));
     case TypeKind::slice:
         return "[]" + enclosed(type.arguments[0], true);
     case TypeKind::function:
@@ -192,7 +195,7 @@ std::string to_string(TypeRef type)
     case TypeKind::structure:
         if (type->structure->builtin && type->structure->name == "List" &&
             type->arguments.size() == 1)
-            return "[" + to_string(type->arguments[0]) + "]";
+            return fmt::format("[{}]", to_string(type->arguments[0]));
         return type->structure->implied ? std::string{type->structure->name}
                                         : with_arguments(type->structure->name, type->arguments);
     case TypeKind::variants:

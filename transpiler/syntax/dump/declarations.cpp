@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include <fmt/format.h>
+
 namespace janus::syntax {
 
 using ast::DeclKind;
@@ -304,8 +306,7 @@ void Dumper::member(ast::ActorMember const& node)
     } else if (node.function != nullptr) {
         function(*node.function);
     } else if (node.migrate != nullptr) {
-        put("(migrate " + std::to_string(node.migrate->from) + " " +
-            std::to_string(node.migrate->to) + " ");
+        put(fmt::format("(migrate {} {} ", node.migrate->from, node.migrate->to));
         block(node.migrate->body);
         put(")");
     } else if (node.receive != nullptr) {

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <cstdint>
 
+#include <fmt/format.h>
+
 namespace janus::syntax {
 
 using ast::ExprKind;
@@ -97,7 +99,7 @@ void Dumper::literal(ast::Expr const& node)
         return;
     }
     case ExprKind::char_literal:
-        put("'" + std::to_string(ast::as<ast::CharLiteral>(node).code_point) + "'");
+        put(fmt::format("'{}'", ast::as<ast::CharLiteral>(node).code_point));
         return;
     case ExprKind::bool_literal:
         put(ast::as<ast::BoolLiteral>(node).value ? "true" : "false");

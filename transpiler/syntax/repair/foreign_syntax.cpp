@@ -297,7 +297,7 @@ private:
     {
         constexpr std::string_view known =
             " i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 bool char int float double string ";
-        if (name.front() <= 'Z' || known.find(" " + name + " ") != std::string_view::npos)
+        if (name.front() <= 'Z' || known.find(fmt::format(" {} ", name)) != std::string_view::npos)
             std::swap(name, type);
         if (type == "map")
             type = "Map[…]";

@@ -1,5 +1,7 @@
 #include "sim/checks/order_check.hpp"
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/envelope.hpp>
 
 #include "message/dead_letter.hpp"
@@ -57,7 +59,8 @@ std::optional<std::int64_t> OrderCheck::arrives(Crossing const& message)
     auto const found =
         std::ranges::find(sent, std::hash<std::string_view>()(message.bytes), &InFlight::hash);
     if (found == sent.end()) {
-        verdict_.record_violation(text_of(message.envelope) + " has arrived twice or out of order");
+        verdict_.record_violation(
+            fmt::format("{} has arrived twice or out of order", text_of(message.envelope)));
         return {};
     }
     InFlight const arrived = *found;
@@ -77,8 +80,8 @@ void OrderCheck::takes(Cell& cell, Envelope const& envelope)
     NodeId const here = cell.runtime->nodes->home_of({});
     auto const [last_taken, serial] = stamp_of(envelope, here, receiver_name(receiver, here));
     if (last_taken != nullptr && std::exchange(*last_taken, serial) >= serial) {
-        verdict_.record_violation(text_of(envelope) +
-                                  " was overtaken by a later message of its node");
+        verdict_.record_violation(
+            fmt::format("{} was overtaken by a later message of its node", text_of(envelope)));
     }
 }
 

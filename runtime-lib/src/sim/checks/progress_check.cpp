@@ -1,5 +1,7 @@
 #include "sim/checks/progress_check.hpp"
 
+#include <fmt/format.h>
+
 #include "actor/cold_state.hpp"
 #include "grain/grain_host.hpp"
 #include "message/inbox_level.hpp"
@@ -35,7 +37,7 @@ void ProgressCheck::reminds(GrainActivation const& grain, std::int64_t due)
 {
     reminders_.erase(row_of(grain));
     if (verdict_.clock.wall_nanoseconds() / 1'000'000 < due) {
-        verdict_.record_violation("a reminder of " + grain.text() + " has come early");
+        verdict_.record_violation(fmt::format("a reminder of {} has come early", grain.text()));
     }
 }
 

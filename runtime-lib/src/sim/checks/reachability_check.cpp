@@ -1,5 +1,7 @@
 #include "sim/checks/reachability_check.hpp"
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/asking.hpp>
 
 #include "placement/route.hpp"
@@ -44,7 +46,8 @@ void check_reachability(std::span<Runtime* const> nodes, std::map<StoreKey, Stor
     };
     if (!executor.run_until(all_have_replied, &open,
                             verdict.clock.boot_nanoseconds() + seconds(30).nanoseconds())) {
-        verdict.record_violation("after healing, " + open.back().grain + " does not answer");
+        verdict.record_violation(
+            fmt::format("after healing, {} does not answer", open.back().grain));
     }
 }
 

@@ -74,7 +74,7 @@ void ReferenceModel::must_be_calm(std::int64_t now) const
         missing.kind = step.kind;
         missing.id = step.id;
         missing.milliseconds = now;
-        throw Difference("this should have happened: " + to_line(missing));
+        throw Difference(fmt::format("this should have happened: {}", to_line(missing)));
     }
 }
 

@@ -191,7 +191,7 @@ void StoreFile::upgrade_to_pieces(std::string const& path)
 void StoreFile::take_number()
 {
     std::string const insert =
-        "INSERT INTO processes (process_id) VALUES (" + std::to_string(::getpid()) + ")";
+        fmt::format("INSERT INTO processes (process_id) VALUES ({})", ::getpid());
     connection_.run("BEGIN IMMEDIATE");
     for (int attempt = 0; attempt < 100; ++attempt) {
         connection_.run(insert.c_str());

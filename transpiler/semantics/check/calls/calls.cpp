@@ -66,7 +66,7 @@ std::vector<Function*> const* Calls::generic_functions(ast::Expr const* callee)
     std::string const library =
         member ? parts_.library_calls.library_named(member->base) : std::string{};
     auto const found = environment_.prelude.functions.find(
-        library + "." + std::string(member ? member->name.text : ""));
+        fmt::format("{}.{}", library, member ? member->name.text : ""));
     return library.empty() || found == environment_.prelude.functions.end() ? nullptr
                                                                             : &found->second;
 }

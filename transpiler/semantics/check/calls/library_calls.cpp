@@ -22,7 +22,7 @@ std::string LibraryCalls::library_named(ast::Expr const* path)
     }
     std::string text;
     for (; path != root; path = ast::as<ast::Member>(*path).base)
-        text = "/" + std::string(ast::as<ast::Member>(*path).name.text) + text;
+        text = fmt::format("/{}{}", ast::as<ast::Member>(*path).name.text, text);
     return std::string(library_of(std::string(first->name.text) + text));
 }
 
@@ -32,7 +32,7 @@ Expr* LibraryCalls::library_value(std::string_view library, ast::Name name, Span
     if (library.empty())
         return nullptr;
     auto const found =
-        environment_.prelude.functions.find(std::string(library) + "." + std::string(name.text));
+        environment_.prelude.functions.find(fmt::format("{}.{}", library, name.text));
     if (found == environment_.prelude.functions.end()) {
         Symbol const type = library_scope(environment_, library).find_own(name.text);
         return type ? nullptr : not_in_library(library, name, Code::S0001);
@@ -89,7 +89,7 @@ Expr* LibraryCalls::namespace_call(ast::Call const& expression, ast::Expr const*
                          scalar(TypeKind::void_), expression.span);
     }
     std::string const of = library.empty() && free ? std::string(word->name.text) : library;
-    auto const found = environment_.prelude.functions.find(of + "." + std::string(name.text));
+    auto const found = environment_.prelude.functions.find(fmt::format("{}.{}", of, name.text));
     if (!of.empty() && found != environment_.prelude.functions.end())
         return parts_.function_calls.call_overloads(
             found->second, {nullptr, expression.arguments, expression.span}, expected, {},

@@ -123,7 +123,7 @@ bool Methods::any_takes(std::vector<Function*> const& functions, CallArguments c
 Function* Methods::numeric_member(TypeRef type, std::string_view name) const
 {
     auto const& library = environment_.prelude.functions;
-    auto const found = library.find(to_string(type) + "." + std::string(name));
+    auto const found = library.find(fmt::format("{}.{}", to_string(type), name));
     return found == library.end() ? nullptr : found->second.front();
 }
 
@@ -227,8 +227,7 @@ Expr* Methods::value_method(Expr* receiver, ast::Name name, CallArguments const&
         return intrinsic(Intrinsic::error_name, {receiver}, environment_.string(), arguments.span);
     if (type->kind == TypeKind::variants && arguments.written.empty() && !type->variants->module) {
         auto const& library = environment_.prelude.functions;
-        auto const found =
-            library.find(std::string(type->variants->name) + "." + std::string(name.text));
+        auto const found = library.find(fmt::format("{}.{}", type->variants->name, name.text));
         if (found != library.end())
             return call_builtin(*found->second[0], {receiver}, found->second[0]->result,
                                 arguments.span);
