@@ -157,7 +157,7 @@ class JanusActors:
         elif phase == "running":
             state = "ready"
         message = ""
-        if kind and phase != "asleep" and waits != "a message":
+        if kind and phase != "inactive" and waits != "a message":
             message = janus_message(kind, int(janus_held(cell["handled"])))
         name, number = janus_actor(cell)
         return number, name, state, str(self.depth[int(cell)]), message, waits

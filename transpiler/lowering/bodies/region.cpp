@@ -31,7 +31,8 @@ void Regions::leave(cpp::Expr value)
         return add(cpp::jump(result_keyword(), return_operand(std::move(value))));
     Region& region = regions_.back();
     region.returns = true;
-    add(cpp::expression(cpp::method(cpp::name(region.leaving), "give", {std::move(value)})));
+    add(cpp::expression(
+        cpp::method(cpp::name(region.leaving), "record_return", {std::move(value)})));
     go_to_end(region);
 }
 
@@ -102,7 +103,7 @@ void Regions::dispatch_exits(Region const& region, bool ends)
     add(cpp::expression(cpp::method(leaving, "rethrow", {})));
     auto const branch = [&](cpp::Expr exit_number, auto const& go) {
         cpp::Expr const is_it =
-            cpp::binary("==", cpp::method(leaving, "way", {}), std::move(exit_number));
+            cpp::binary("==", cpp::method(leaving, "exit_number", {}), std::move(exit_number));
         add(cpp::if_(is_it, collected(go)));
     };
     for (std::size_t at = 0; at < region.jumps.size(); ++at) {
