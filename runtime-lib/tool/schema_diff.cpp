@@ -87,16 +87,17 @@ private:
                                  old.name)});
             } else {
                 if (same->name != old.name) {
-                    found.push_back({false, place, fmt::format("is called `{}` now", same->name)});
+                    found.push_back({false, place, fmt::format("was renamed to `{}`", same->name)});
                 }
                 compare(outer + '.' + same->name, old.type, same->type);
             }
         }
         for (Member const& one : now.members()) {
             if (!member_with(before, one.tag) && !member_named(before, one.name)) {
-                found.push_back({false, outer + '.' + one.name,
-                                 "is new" + std::string(are_fields ? ", and begins with its default"
-                                                                   : no_rollback)});
+                found.push_back(
+                    {false, outer + '.' + one.name,
+                     "is new" + std::string(are_fields ? ", and starts with its default value"
+                                                       : no_rollback)});
             }
         }
     }
@@ -142,8 +143,9 @@ void compare_grains(Schema const& before, Schema const& now, std::vector<Differe
     if (name != before.name()) {
         all.push_back(
             {false, before.name(),
-             fmt::format("is called `{}` now; the old version will not see what the new one writes",
-                         name)});
+             fmt::format(
+                 "was renamed to `{}`; the old version will not see what the new one writes",
+                 name)});
     }
     compare_names(before, now, all);
     Comparison keys;

@@ -115,7 +115,7 @@ int verify(Command const& command)
         for_each_row(command, std::cout, [&](StoreKey const& key, StoreRow const& row) {
             (row.checksum != 0 ? intact : unverified) += key.type != detail::schema_type ? 1U : 0U;
         });
-    print_counts(command, {{"whole", intact}, {"unchecked", unverified}, {"damaged", damaged}});
+    print_counts(command, {{"intact", intact}, {"unverified", unverified}, {"damaged", damaged}});
     return damaged == 0 ? 0 : 1;
 }
 

@@ -70,7 +70,7 @@ renaming() { # ANNOTATIONS GRAIN EXIT-CODE TEXT
     expect_code "$3"
     grep -qF -- "$4" output || fail "$1 $2: the diff does not say '$4' but: $(cat output)"
 }
-renaming '@was("club.Pass") @was("club.Card")' Badge 0 'is called `club.Badge` now'
+renaming '@was("club.Pass") @was("club.Card")' Badge 0 'was renamed to `club.Badge`'
 renaming '@was("club.Card") @was("club.Pass")' Badge 1 'first: @was("club.Pass") @was("club.Card")'
 renaming '' Pass 1 'first: @was("club.Card")'
 renaming '@was("club.Pass")' Card 1 'has had this name before'

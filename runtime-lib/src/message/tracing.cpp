@@ -15,7 +15,7 @@ std::string to_line(TraceEvent const& event)
                                                             "has started",
                                                             "stops",
                                                             "kills",
-                                                            "sees the end",
+                                                            "saw the exit of",
                                                             "will restart",
                                                             "was told to stop",
                                                             "was told to end",

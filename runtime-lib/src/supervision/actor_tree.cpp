@@ -25,7 +25,7 @@ std::string_view state_of(Phase phase)
 {
     switch (phase) {
     case Phase::inactive:
-        return "asleep";
+        return "inactive";
     case Phase::down:
         return "down";
     case Phase::starting:

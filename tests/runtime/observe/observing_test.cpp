@@ -163,7 +163,7 @@ TEST_CASE("the tracer is told of messages, crashes and supervision", "[observe]"
     CHECK(events.has("Probe <3> takes ProbeMsg.Put"));
     CHECK(events.has("Probe <3> takes ProbeMsg.Die"));
     CHECK(events.has("Probe <3> ended: panic(P005)"));
-    CHECK(events.has("Shop <2> sees the end till <3>: panic(P005)"));
+    CHECK(events.has("Shop <2> saw the exit of till <3>: panic(P005)"));
 }
 
 TEST_CASE("SIGUSR1 prints the tree", "[observe]")

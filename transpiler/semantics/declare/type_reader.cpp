@@ -394,9 +394,7 @@ TypeRef TypeReader::beyond_profile(std::string_view feature, Profile profile, Sp
                                    std::string instead)
 {
     environment_.report(
-        Diagnostic{Code::S0100, span,
-                   fmt::format("{} requires `:{}` profile or higher (current: `:{}`)", feature,
-                               name_of(profile), name_of(context_.scope->profile))}
+        Diagnostic{Code::S0100, span, profile_message(feature, profile, context_.scope->profile)}
             .suggest(std::move(instead)));
     return environment_.error_type();
 }

@@ -166,6 +166,13 @@ void check_profile(Environment& environment, ModuleScope& scope, ast::Module con
     ProfileCheck{environment, scope}.run(module);
 }
 
+std::string profile_message(std::string_view feature, Profile wanted, Profile current)
+{
+    return fmt::format("{} {} `:{}` profile or higher (current: `:{}`)", feature,
+                       feature.ends_with('s') ? "require" : "requires", name_of(wanted),
+                       name_of(current));
+}
+
 void need_profile(Environment& environment, ModuleScope const& scope, Profile wanted, Span span,
                   std::string_view feature)
 {
@@ -174,9 +181,7 @@ void need_profile(Environment& environment, ModuleScope const& scope, Profile wa
     if (inside || includes(scope.profile, wanted))
         return;
     std::string const level{name_of(wanted)};
-    Diagnostic problem{Code::S0100, span,
-                       fmt::format("{} requires `:{}` profile or higher (current: `:{}`)", feature,
-                                   level, name_of(scope.profile))};
+    Diagnostic problem{Code::S0100, span, profile_message(feature, wanted, scope.profile)};
     if (scope.lenient_profile)
         problem.severity = diagnostics::Severity::warning;
     environment.report(problem.suggest(fmt::format("upgrade to `:{}` to use {}", level, feature)));

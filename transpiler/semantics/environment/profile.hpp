@@ -17,4 +17,7 @@ void check_profile(Environment& environment, ModuleScope& scope, ast::Module con
 void need_profile(Environment& environment, ModuleScope const& scope, Profile wanted, Span span,
                   std::string_view feature);
 
+/// Returns the message of S0100. A `feature` that ends in "s" is taken to be a plural.
+std::string profile_message(std::string_view feature, Profile wanted, Profile current);
+
 } // namespace janus::semantics

@@ -115,7 +115,7 @@ Expr* Expressions::value_or_effect(ast::Expr const* expression, Want want, TypeR
     case Kind::deref:
         return fail(Diagnostic{
             Code::S0100, span,
-            "raw pointers requires `:sovereign` profile or higher (current: `:cluster`)"});
+            "raw pointers require `:sovereign` profile or higher (current: `:cluster`)"});
     case Kind::comptime:
         return comptime(ast::as<ast::Wrapped>(*expression), want, expected);
     case Kind::with_context:
