@@ -7,6 +7,7 @@
 
 #include <janus/values/exit_reason.hpp>
 #include <janus/values/pid.hpp>
+#include <janus/values/time_values.hpp>
 
 namespace janus {
 
@@ -23,7 +24,7 @@ struct TraceEvent {
         child_stopping,     ///< The child is told to stop.
         child_killed,       ///< The child is killed, possibly after a timeout.
         child_ended,        ///< The child has ended with `reason`.
-        restart_planned,    ///< The child will be restarted; see `delay` and `row`.
+        restart_planned,    ///< The child will be restarted; see `restart_delay` and `row`.
         child_ordered,      ///< `stop_child` was called.
         stop_ordered,       ///< The supervisor was told to stop.
         gave_up,            ///< The supervisor gives up, and `text` explains why.
@@ -35,13 +36,13 @@ struct TraceEvent {
     };
 
     Kind kind = Kind::message;          ///< What happened.
-    std::int64_t milliseconds = 0;      ///< The time since the system started.
+    Duration elapsed;                   ///< The time since the system started, in whole ms.
     Pid actor;                          ///< The actor or supervisor concerned.
     std::string_view name;              ///< The name of that actor's class.
     Pid child;                          ///< The supervisor's child, if any.
     std::string_view id;                ///< The id of that child.
     ExitReason const* reason = nullptr; ///< The exit reason, or null.
-    std::int64_t delay = 0;             ///< Milliseconds until the planned restart.
+    Duration restart_delay;             ///< The time until the planned restart.
     std::int64_t row = 0;               ///< The number of consecutive restarts, including this one.
     std::string_view text;              ///< Details, which depend on `kind`.
 };

@@ -10,7 +10,7 @@ void write_trace(Tracer& tracer, Cell& cell, TraceEvent::Kind kind, ExitReason c
 {
     TraceEvent event;
     event.kind = kind;
-    event.milliseconds = cell.runtime->elapsed_milliseconds();
+    event.elapsed = milliseconds(cell.runtime->elapsed_milliseconds());
     event.actor = pid_of(address_of(cell));
     event.name = cell.body == nullptr ? std::string_view() : cell.body->name();
     event.reason = reason;

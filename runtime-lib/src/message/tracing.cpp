@@ -25,14 +25,14 @@ std::string to_line(TraceEvent const& event)
                                                             "crashed",
                                                             "ended"};
     std::string line =
-        fmt::format("{:9.3f} s  {} <{}> {}", static_cast<double>(event.milliseconds) / 1'000.0,
+        fmt::format("{:9.3f} s  {} <{}> {}", static_cast<double>(event.elapsed.millis()) / 1'000.0,
                     detail::shown_name(event.name), event.actor.number,
                     kinds[static_cast<std::size_t>(event.kind)]);
     if (!event.id.empty()) {
         line += fmt::format(" {} <{}>", event.id, event.child.number);
     }
     if (event.kind == TraceEvent::Kind::restart_planned) {
-        line += fmt::format(" after {} ms, {} in a row", event.delay, event.row);
+        line += fmt::format(" after {} ms, {} in a row", event.restart_delay.millis(), event.row);
     }
     if (event.reason != nullptr) {
         line += ": " + event.reason->to_text().to_std();

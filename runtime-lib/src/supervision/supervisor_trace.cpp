@@ -54,7 +54,7 @@ void SupervisorBody::trace(TraceEvent::Kind kind, ChildRecord const* child,
     }
     TraceEvent event;
     event.kind = kind;
-    event.milliseconds = now();
+    event.elapsed = milliseconds(now());
     event.actor = pid_of(address_of(cell()));
     event.name = name_;
     event.reason = reason;
@@ -62,7 +62,7 @@ void SupervisorBody::trace(TraceEvent::Kind kind, ChildRecord const* child,
     if (child != nullptr) {
         event.child = pid_of(child->address);
         event.id = child->spec.id().view();
-        event.delay = child->last_delay;
+        event.restart_delay = milliseconds(child->last_delay);
         event.row = child->row;
     }
     if (tracer != nullptr) {

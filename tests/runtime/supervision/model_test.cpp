@@ -36,7 +36,7 @@ TEST_CASE("the model notices a restart that comes too early", "[supervision][mod
     auto const tell = [&](TraceEvent::Kind kind, std::int64_t at, std::int64_t row = 0) {
         TraceEvent event;
         event.kind = kind;
-        event.milliseconds = at;
+        event.elapsed = janus::milliseconds(at);
         event.actor = janus::Pid{kind == TraceEvent::Kind::ended ? 2U : 1U};
         bool const of_child = kind != TraceEvent::Kind::supervisor_begins &&
                               kind != TraceEvent::Kind::supervisor_started &&
@@ -44,7 +44,7 @@ TEST_CASE("the model notices a restart that comes too early", "[supervision][mod
         event.child = janus::Pid{of_child ? 2U : 0U};
         event.id = of_child ? "a" : "";
         event.row = row;
-        event.delay = row == 2 ? 50 : 0;
+        event.restart_delay = janus::milliseconds(row == 2 ? 50 : 0);
         event.reason = &crash;
         checker.event(event);
     };

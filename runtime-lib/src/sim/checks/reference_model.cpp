@@ -73,7 +73,7 @@ void ReferenceModel::must_be_calm(std::int64_t now) const
         TraceEvent missing;
         missing.kind = step.kind;
         missing.id = step.id;
-        missing.milliseconds = now;
+        missing.elapsed = milliseconds(now);
         throw Difference(fmt::format("this should have happened: {}", to_line(missing)));
     }
 }
@@ -181,13 +181,14 @@ void ReferenceModel::see_delay(Child& child, TraceEvent const& event)
                          static_cast<double>(rules_.base) * power);
     }
     double const slack = delay * rules_.jitter + 0.501;
-    if (event.row != child.row || std::abs(static_cast<double>(event.delay) - delay) > slack) {
+    if (event.row != child.row ||
+        std::abs(static_cast<double>(event.restart_delay.millis()) - delay) > slack) {
         throw Difference(fmt::format("expected consecutive failure {} and a delay of about {} ms",
                                      child.row, delay));
     }
-    child.last_delay = event.delay;
-    child.due = event.milliseconds + event.delay;
-    delays_.emplace_back(event.milliseconds, event.delay);
+    child.last_delay = event.restart_delay.millis();
+    child.due = event.elapsed.millis() + event.restart_delay.millis();
+    delays_.emplace_back(event.elapsed.millis(), event.restart_delay.millis());
     bool const any_group = std::any_of(children_.begin(), children_.end(),
                                        [](Child const& other) { return other.grouped; });
     if (child.grouped) {
@@ -263,7 +264,7 @@ void ReferenceModel::start_member(TraceEvent const& event)
             auto const place = std::find_if(children_.begin(), children_.end(),
                                             [i](Child const& other) { return other.place > i; });
             children_.insert(place, child);
-            carry_out({Kind::child_starting, id}, event.milliseconds);
+            carry_out({Kind::child_starting, id}, event.elapsed.millis());
             return;
         }
     }
@@ -278,14 +279,14 @@ void ReferenceModel::see(TraceEvent const& event)
         auto const [id, reason] = early_.front();
         early_.erase(early_.begin());
         if (Child* const child = find(id)) {
-            failed(*child, reason, false, event.milliseconds);
+            failed(*child, reason, false, event.elapsed.millis());
         }
     }
 }
 
 void ReferenceModel::compare(TraceEvent const& event)
 {
-    std::int64_t const now = event.milliseconds;
+    std::int64_t const now = event.elapsed.millis();
     Child* const child = event.id.empty() ? nullptr : find(event.id);
     bool const must = !owed_.empty();
     if (!must && event.kind == Kind::child_starting && child == nullptr) {

@@ -35,10 +35,10 @@ void Checker::mix(janus::TraceEvent const& event)
         digest_ ^= digest_ >> 29;
     };
     add(static_cast<std::uint64_t>(event.kind));
-    add(static_cast<std::uint64_t>(event.milliseconds));
+    add(static_cast<std::uint64_t>(event.elapsed.millis()));
     add(event.actor.number);
     add(event.child.number);
-    add(static_cast<std::uint64_t>(event.delay));
+    add(static_cast<std::uint64_t>(event.restart_delay.millis()));
     add(event.reason == nullptr ? 0 : 1 + static_cast<std::uint64_t>(which(*event.reason)));
 }
 
@@ -57,7 +57,7 @@ void Checker::let_time_pass(std::int64_t now)
 
 void Checker::check(janus::TraceEvent const& event)
 {
-    let_time_pass(event.milliseconds);
+    let_time_pass(event.elapsed.millis());
     check_life(event);
     if (event.kind >= Kind::message) {
         return;
