@@ -37,7 +37,7 @@ using Do = Order::Do;
 using janus::detail::SeededRandom;
 
 constexpr std::int64_t round_milliseconds = 2'000;
-constexpr unsigned longest_round = 120; // seconds, under sanitizers and beside other work
+constexpr unsigned max_round_seconds = 120; // seconds, under sanitizers and beside other work
 
 class Silent final : public janus::Log {
 public:
@@ -130,7 +130,7 @@ janus::Task<> change_pool(Acquaintances& all)
     }
 }
 
-janus::Task<> make_trouble(Acquaintances& all)
+janus::Task<> act_randomly(Acquaintances& all)
 {
     Ref const whom = all.any();
     switch (all.below(16)) {
@@ -196,7 +196,7 @@ janus::Task<std::int64_t> direct(Ref auditor, std::uint64_t seed)
     while (runtime.elapsed_milliseconds() < round_milliseconds) {
         janus::Task<> crewed = have_crew(all);
         co_await crewed;
-        janus::Task<> made = make_trouble(all);
+        janus::Task<> made = act_randomly(all);
         co_await made;
         ++rounds;
     }
@@ -229,15 +229,15 @@ janus::Task<std::int64_t> direct_all(std::uint64_t seed)
         running.push_back(janus::spawn_task(
             [auditor, seed, i] { return direct(auditor, seed * directors + i); }));
     }
-    std::int64_t troubles = 0;
+    std::int64_t action_count = 0;
     for (auto const& each : running) {
         auto joining = each.join();
         std::int64_t const made = co_await joining;
-        troubles += made;
+        action_count += made;
     }
     janus::Task<> waited = wait_for_reports();
     co_await waited;
-    co_return troubles;
+    co_return action_count;
 }
 
 // A thread of the program's own, which is no worker.
@@ -270,14 +270,14 @@ std::int64_t run_round(std::uint64_t seed)
     options.workers = static_cast<unsigned>(seed % 4 + 1);
     options.store = "memory";
     options.shutdown = janus::milliseconds(500);
-    std::int64_t troubles = 0;
+    std::int64_t action_count = 0;
     std::int64_t lost_timeouts = 0;
     {
         Preemptor const preemptor(seed);
         janus::ActorSystem system{options, seams};
         std::atomic<bool> over{false};
         std::thread outsider([&] { disturb(system, over); });
-        troubles = system.run([seed] { return direct_all(seed); });
+        action_count = system.run([seed] { return direct_all(seed); });
         over.store(true);
         outsider.join();
         lost_timeouts = system.run([] { return count_lost_timeouts(janus::seconds(1)); });
@@ -287,7 +287,7 @@ std::int64_t run_round(std::uint64_t seed)
     check(lost_timeouts == 0, "an ask did not end by its deadline");
     check(all.ends_told == all.audits, "not everybody monitored was reported once");
     check(all.asks_begun >= all.asks_answered + all.asks_failed, "an ask ended twice");
-    return troubles;
+    return action_count;
 }
 
 extern "C" void janus_soak_hangs(int)
@@ -313,10 +313,10 @@ int run(std::int64_t seconds, std::uint64_t first_seed)
     std::signal(SIGALRM, &janus_soak_hangs);
     for (std::uint64_t seed = first_seed; std::chrono::steady_clock::now() < end; ++seed) {
         std::cout << "seed " << seed << ": " << std::flush;
-        ::alarm(longest_round);
-        std::int64_t const troubles = run_round(seed);
+        ::alarm(max_round_seconds);
+        std::int64_t const action_count = run_round(seed);
         Tally const& all = tally();
-        std::cout << troubles << " troubles, in all " << all.handled << " messages, "
+        std::cout << action_count << " troubles, in all " << all.handled << " messages, "
                   << all.asks_answered << " asks answered, " << all.asks_failed << " failed, "
                   << all.ends_told << " ends told, " << resident_kilobytes() / 1'024 << " MiB"
                   << std::endl;

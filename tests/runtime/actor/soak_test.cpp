@@ -39,7 +39,7 @@ template <> struct janus::actor_traits<Storm> {
 namespace {
 
 // One of many that make trouble at the same time; yields how many asks ended in any way.
-janus::Task<std::int64_t> make_trouble(std::int64_t seed, std::int64_t rounds)
+janus::Task<std::int64_t> act_randomly(std::int64_t seed, std::int64_t rounds)
 {
     janus::detail::SeededRandom random(static_cast<std::uint64_t>(seed));
     auto starting = janus::start<Storm>(seed % 3);
@@ -104,12 +104,12 @@ janus::Behaviour Troublemaker::run(janus::Mailbox<ProbeMsg>& inbox)
 {
     ProbeMsg message = co_await inbox.receive();
     auto& [rounds, reply] = janus::as<ProbeMsg::Wait>(message);
-    janus::Task<std::int64_t> trouble = make_trouble(reply ? rounds % 97 + 1 : 1, rounds);
-    std::int64_t const ended = co_await trouble;
+    janus::Task<std::int64_t> random_task = act_randomly(reply ? rounds % 97 + 1 : 1, rounds);
+    std::int64_t const ended = co_await random_task;
     reply.send(ended);
 }
 
-janus::Task<std::int64_t> all_trouble(std::int64_t makers, std::int64_t rounds)
+janus::Task<std::int64_t> run_random_tasks(std::int64_t makers, std::int64_t rounds)
 {
     std::vector<janus::Reply<std::int64_t>> replies;
     for (std::int64_t i = 0; i < makers; ++i) {
@@ -139,11 +139,11 @@ TEST_CASE("trouble of every kind at once ends well", "[soak]")
     options.workers = GENERATE(1u, 2u, 4u);
     options.store = "memory";
     janus::ActorSystem system{options, seams};
-    REQUIRE(system.run([] { return all_trouble(6, 300); }) == 6);
+    REQUIRE(system.run([] { return run_random_tasks(6, 300); }) == 6);
 }
 
 TEST_CASE("trouble of every kind in virtual time, in any order", "[soak]")
 {
     virtual_world::World world(GENERATE(1u, 2u, 3u, 4u, 5u));
-    REQUIRE(world.run([] { return all_trouble(4, 200); }) == 4);
+    REQUIRE(world.run([] { return run_random_tasks(4, 200); }) == 4);
 }

@@ -23,7 +23,7 @@ struct Part {
 
     std::int64_t sent = 0;
     std::int64_t waiting = 0;
-    std::int64_t most_waiting = 0;
+    std::int64_t max_waiting = 0;
 };
 
 // Plays its part from its first message on.
@@ -52,7 +52,7 @@ struct Stage {
         }
         for (; messages > 0; --messages) {
             ++part->sent;
-            part->next->most_waiting = std::max(part->next->most_waiting, ++part->next->waiting);
+            part->next->max_waiting = std::max(part->next->max_waiting, ++part->next->waiting);
             auto sending = part->to.send_when_ready(1);
             co_await sending;
         }
@@ -96,7 +96,7 @@ TEST_CASE("who waits for the one that floods it goes on", "[mailbox]")
     sim.pass(janus::milliseconds(90));
     CHECK(parts[1].sent > 20);
     CHECK(parts[0].sent == 6);
-    CHECK(parts[0].most_waiting <= 6);
+    CHECK(parts[0].max_waiting <= 6);
 }
 
 TEST_CASE("a slow end holds up a whole pipeline", "[mailbox]")
@@ -109,7 +109,7 @@ TEST_CASE("a slow end holds up a whole pipeline", "[mailbox]")
         sim.pass(janus::seconds(3));
         CAPTURE(seed);
         CHECK(parts[3].sent == 1'000);
-        CHECK(std::ranges::max(parts, {}, &Part::most_waiting).most_waiting <= 12);
+        CHECK(std::ranges::max(parts, {}, &Part::max_waiting).max_waiting <= 12);
     }
 }
 

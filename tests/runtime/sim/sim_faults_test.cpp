@@ -81,7 +81,7 @@ janus::Task<Deposits> deposit_twice()
     co_return Deposits{first + second, balance.is_ok() ? *balance : -1};
 }
 
-janus::Task<> make_trouble()
+janus::Task<> act_randomly()
 {
     auto starting = janus::start<Team>();
     janus::SupervisorRef team = co_await starting;
@@ -155,7 +155,7 @@ TEST_CASE("a seed gives the same run on every build", "[sim]")
     };
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         Simulated crew(seed, "all");
-        crew.run(&make_trouble);
+        crew.run(&act_randomly);
         add(crew);
         Simulated bank(seed, "all");
         bank.run(&deposit_twice);

@@ -65,7 +65,7 @@ void trouble_supervisor(Stage& stage, Stage::Known const& known)
     }
 }
 
-void make_trouble(Stage& stage)
+void act_randomly(Stage& stage)
 {
     Choices& choices = stage.choices;
     for (std::size_t i = 1 + choices.below(3); i > 0; --i) {
@@ -86,7 +86,7 @@ janus::Task<> play(Stage* stage)
         std::int64_t const pause = stage->choices.of({0, 1, 5, 5, 45, 60, 300, 2'500, 12'000});
         auto sleeping = janus::sleep(janus::milliseconds(pause));
         co_await sleeping;
-        make_trouble(*stage);
+        act_randomly(*stage);
     }
     janus::SupervisorRef root = co_await starting;
     auto stopping = root.stop();

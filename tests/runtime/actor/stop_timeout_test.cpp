@@ -8,7 +8,7 @@
 
 using virtual_world::World;
 
-namespace patience_test {
+namespace stop_timeout_test {
 
 struct PullMsg {
     struct Pull { // asks for something that never comes
@@ -45,21 +45,21 @@ private:
     std::vector<janus::Reply<std::int64_t>> waiting;
 };
 
-} // namespace patience_test
+} // namespace stop_timeout_test
 
-template <> struct janus::type_info<patience_test::PullMsg> {
+template <> struct janus::type_info<stop_timeout_test::PullMsg> {
     static constexpr std::string_view name = "PullMsg";
     static constexpr std::array<std::string_view, 3> cases{"Pull", "Rest", "Take"};
 };
-template <> struct janus::reply_field<patience_test::PullMsg::Take> {
-    static constexpr auto pointer = &patience_test::PullMsg::Take::reply;
+template <> struct janus::reply_field<stop_timeout_test::PullMsg::Take> {
+    static constexpr auto pointer = &stop_timeout_test::PullMsg::Take::reply;
 };
-template <> struct janus::actor_traits<patience_test::Puller> {
-    using message = patience_test::PullMsg;
-    static constexpr std::string_view name = "patience_test.Puller";
+template <> struct janus::actor_traits<stop_timeout_test::Puller> {
+    using message = stop_timeout_test::PullMsg;
+    static constexpr std::string_view name = "stop_timeout_test.Puller";
 };
 
-janus::Behaviour patience_test::Puller::run(janus::Mailbox<PullMsg>& inbox)
+janus::Behaviour stop_timeout_test::Puller::run(janus::Mailbox<PullMsg>& inbox)
 {
     for (;;) {
         PullMsg& message = co_await inbox.next();
@@ -84,11 +84,11 @@ janus::Behaviour patience_test::Puller::run(janus::Mailbox<PullMsg>& inbox)
 
 namespace {
 
-using patience_test::Puller;
-using patience_test::PullMsg;
-using PatienceNotes = std::vector<std::string>;
+using stop_timeout_test::Puller;
+using stop_timeout_test::PullMsg;
+using StopTimeoutNotes = std::vector<std::string>;
 
-template <class What> janus::Task<> keep_waiting(int actors, PatienceNotes* notes)
+template <class What> janus::Task<> keep_waiting(int actors, StopTimeoutNotes* notes)
 {
     janus::ActorRef<PullMsg> queue = janus::spawn<Puller>(notes);
     for (int i = 0; i < actors; ++i) {
@@ -99,7 +99,7 @@ template <class What> janus::Task<> keep_waiting(int actors, PatienceNotes* note
 }
 
 // How long the program takes to end.
-template <class What> std::int64_t time_to_end(int actors, PatienceNotes& notes)
+template <class What> std::int64_t time_to_end(int actors, StopTimeoutNotes& notes)
 {
     World world;
     world.run([&] { return keep_waiting<What>(actors, &notes); });
@@ -108,7 +108,7 @@ template <class What> std::int64_t time_to_end(int actors, PatienceNotes& notes)
     return world.now() - before;
 }
 
-std::ptrdiff_t count_notes(PatienceNotes const& notes, std::string_view note)
+std::ptrdiff_t count_notes(StopTimeoutNotes const& notes, std::string_view note)
 {
     return std::count(notes.begin(), notes.end(), note);
 }
@@ -117,7 +117,7 @@ std::ptrdiff_t count_notes(PatienceNotes const& notes, std::string_view note)
 
 TEST_CASE("actors that only wait for answers do not hold up the end of a program", "[stopping]")
 {
-    PatienceNotes notes;
+    StopTimeoutNotes notes;
     std::int64_t const took = time_to_end<PullMsg::Pull>(100, notes);
     CHECK(took <= 1'000);
     CHECK(count_notes(notes, "Cancelled") == 100);
@@ -126,7 +126,7 @@ TEST_CASE("actors that only wait for answers do not hold up the end of a program
 
 TEST_CASE("many actors that sleep have no more time to stop than one", "[stopping]")
 {
-    PatienceNotes notes;
+    StopTimeoutNotes notes;
     std::int64_t const took = time_to_end<PullMsg::Rest>(100, notes);
     CHECK(took >= 5'000);
     CHECK(took <= 6'000);

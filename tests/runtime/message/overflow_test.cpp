@@ -12,7 +12,7 @@
 
 #include "../actor/two_workers.hpp"
 
-namespace surplus_test {
+namespace overflow_test {
 
 struct NewsMsg {
     struct Item {
@@ -57,29 +57,29 @@ private:
     Seen* const seen;
 };
 
-} // namespace surplus_test
+} // namespace overflow_test
 
-template <std::uint32_t size> struct janus::actor_traits<surplus_test::Reader<size>> {
-    using message = surplus_test::NewsMsg;
-    static constexpr std::string_view name = "surplus_test.Reader";
+template <std::uint32_t size> struct janus::actor_traits<overflow_test::Reader<size>> {
+    using message = overflow_test::NewsMsg;
+    static constexpr std::string_view name = "overflow_test.Reader";
     static constexpr janus::MailboxOptions mailbox{size, 1 << 20,
                                                    janus::MailboxPolicy::drop_oldest};
 };
-template <> struct janus::type_info<surplus_test::NewsMsg> {
+template <> struct janus::type_info<overflow_test::NewsMsg> {
     static constexpr std::string_view name = "NewsMsg";
     static constexpr std::array<std::string_view, 1> cases{"Item"};
 };
 
 namespace {
 
-using surplus_test::NewsMsg;
-using surplus_test::senders;
+using overflow_test::NewsMsg;
+using overflow_test::senders;
 
-template <std::uint32_t capacity> surplus_test::Seen read_flood(std::int64_t items)
+template <std::uint32_t capacity> overflow_test::Seen read_flood(std::int64_t items)
 {
-    surplus_test::Seen seen;
+    overflow_test::Seen seen;
     janus::ActorSystem system{two_workers()};
-    auto reader = system.spawn<surplus_test::Reader<capacity>>(&seen);
+    auto reader = system.spawn<overflow_test::Reader<capacity>>(&seen);
     std::vector<std::thread> threads;
     for (std::size_t sender = 0; sender < senders; ++sender) {
         threads.emplace_back([&reader, sender, items] {
