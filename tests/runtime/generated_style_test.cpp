@@ -390,7 +390,7 @@ TEST_CASE("a counter counts what it is sent", "[runtime]")
     REQUIRE(system.run([] { return count_to(100'000); }) == 100'000);
 }
 
-TEST_CASE("a room refuses strangers, waits in its arms and dead-letters what it does not know",
+TEST_CASE("a room refuses non-members, waits in handlers and dead-letters unknown messages",
           "[runtime]")
 {
     Lines lines;

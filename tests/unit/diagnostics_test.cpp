@@ -54,7 +54,7 @@ TEST_CASE("a diagnostic renders in the documented form", "[diagnostics]")
           "error: 1 errors, 0 warnings generated\n");
 }
 
-TEST_CASE("carets stand under what they mean", "[diagnostics]")
+TEST_CASE("carets appear under the span that they refer to", "[diagnostics]")
 {
     SourceSet sources;
     auto const caret_line = [&](std::string const& text, std::uint32_t begin, std::uint32_t end) {
@@ -116,7 +116,7 @@ TEST_CASE("a file shows its first twenty errors", "[diagnostics]")
           std::string::npos);
 }
 
-TEST_CASE("the policy decides what is shown and how seriously", "[diagnostics]")
+TEST_CASE("the policy decides which diagnostics are shown and their severity", "[diagnostics]")
 {
     auto const count = [](Policy const& policy, Code code) {
         Diagnostics diagnostics(policy);
@@ -152,7 +152,7 @@ TEST_CASE("display width counts columns, not bytes", "[diagnostics]")
     CHECK(printable("a\tb\x01") == "a    b?");
 }
 
-TEST_CASE("the nearest name is one somebody may have meant", "[diagnostics]")
+TEST_CASE("the suggested name is a plausible correction", "[diagnostics]")
 {
     CHECK(edit_distance("prinltn", "println") == 1); // neighbours exchanged
     CHECK(edit_distance("sqroot", "sqrt") == 2);

@@ -41,7 +41,7 @@ TEST_CASE("the names of the templates are sorted and without duplicates")
     CHECK(std::ranges::adjacent_find(names) == names.end());
 }
 
-TEST_CASE("an unknown template is told from an empty one")
+TEST_CASE("an unknown template is distinguished from an empty one")
 {
     CHECK(embedded_template("no such template").data() == nullptr);
 }

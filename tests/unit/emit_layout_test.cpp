@@ -43,7 +43,7 @@ TEST_CASE("parentheses appear where precedence asks for them")
     CHECK(expression_text(cpp::conditional(sum, n("x"), n("y"))) == "a + b ? x : y");
 }
 
-TEST_CASE("mixtures the compilers warn about are made plain")
+TEST_CASE("operator mixtures that compilers warn about get parentheses")
 {
     auto const both = cpp::binary("&&", n("a"), n("b"));
     CHECK(expression_text(cpp::binary("||", both, n("c"))) == "(a && b) || c");
@@ -96,7 +96,7 @@ TEST_CASE("lambdas of one statement stay in their call")
           "map([](int x) {\n    f();\n    return x;\n});\n");
 }
 
-TEST_CASE("a line is mapped only where the compiler would be wrong")
+TEST_CASE("a line directive is written only where the line number would be wrong")
 {
     janus::source::SourceSet sources;
     sources.add("a.jan", "a", "one\ntwo\nthree\n\nfive\n");
@@ -125,7 +125,7 @@ TEST_CASE("a line is mapped only where the compiler would be wrong")
     CHECK(plain.take() == "{\n    f();\n}\n");
 }
 
-TEST_CASE("a function is where the user wrote it, from its head to its end")
+TEST_CASE("a whole function is mapped to the lines where the user wrote it")
 {
     janus::source::SourceSet sources;
     sources.add("a.jan", "a", "\n\nfunc f() do\n    f()\n\nend\n");

@@ -188,7 +188,7 @@ TEST_CASE_METHOD(Patterns, "payloads are looked into")
     CHECK(unreachable(type(shape)).empty());
 }
 
-TEST_CASE_METHOD(Patterns, "witnesses show the part that matters")
+TEST_CASE_METHOD(Patterns, "examples of missing patterns show the part that matters")
 {
     Variants* box = variants("Box", {{"One", 1}, {"Two", 2}});
     for (Case& made : box->cases) {
@@ -334,7 +334,7 @@ TEST_CASE_METHOD(Patterns, "the open set of errors is never complete")
     CHECK(unreachable(open).empty());
 }
 
-TEST_CASE_METHOD(Patterns, "what is not known when compiling neither covers nor hides")
+TEST_CASE_METHOD(Patterns, "a value unknown at compile time neither covers nor hides a pattern")
 {
     Global& limit = program.globals.emplace_back();
     auto* value = node<GlobalRef>(ExprKind::global);
@@ -357,7 +357,7 @@ TEST_CASE_METHOD(Patterns, "long lists of missing patterns are cut")
     CHECK(missing(type(letters)) == Texts{"L.C", "L.D", "L.E", "L.F", "L.G"});
 }
 
-TEST_CASE_METHOD(Patterns, "hundreds of literals are no trouble")
+TEST_CASE_METHOD(Patterns, "a match with hundreds of literals is checked")
 {
     for (std::int64_t i = 0; i < 400; ++i)
         arm(integer(i % 399));

@@ -105,7 +105,7 @@ TEST_CASE("formatting keeps the tree and the comments and is idempotent", "[form
     }
 }
 
-TEST_CASE("the one layout", "[formatter]")
+TEST_CASE("the formatter produces the canonical layout", "[formatter]")
 {
     auto const text = read_file(JANUS_SOURCE_DIR "/tests/unit/formatter_layout.txt");
     auto const middle = text.find("==>\n");

@@ -7,7 +7,7 @@
 
 using namespace janus::lowering;
 
-TEST_CASE("a Janus name keeps its spelling unless C++ owns it")
+TEST_CASE("a Janus name keeps its spelling unless C++ reserves it")
 {
     CHECK(spell_name("history") == "history");
     CHECK(spell_name("Join") == "Join");
@@ -21,7 +21,7 @@ TEST_CASE("a Janus name keeps its spelling unless C++ owns it")
     CHECK(spell_name("value") == "value");
 }
 
-TEST_CASE("names C++ reserves get another beginning")
+TEST_CASE("names that C++ reserves get a different prefix")
 {
     CHECK(spell_name("_Upper") == "u_Upper");
     CHECK(spell_name("a__b") == "u_a_b");
@@ -73,7 +73,7 @@ TEST_CASE("a binding never hides another one")
     CHECK_FALSE(names.is_taken("new_"));
 }
 
-TEST_CASE("a name made in front of closed scopes is none of theirs")
+TEST_CASE("a name declared before closed scopes differs from all names in them")
 {
     LocalNames names;
     names.open();

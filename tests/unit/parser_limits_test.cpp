@@ -125,7 +125,7 @@ TEST_CASE("long chains are refused before the tree gets too deep", "[parser][lim
     CHECK(ParsedText("let x = 1" + repeat(" + 1", 900)).module.complete);
 }
 
-TEST_CASE("files that are no source are refused clearly", "[parser][limits]")
+TEST_CASE("files that are not source code are refused clearly", "[parser][limits]")
 {
     CHECK(ParsedText("").module.complete);
     CHECK(ParsedText("").module.items.empty());

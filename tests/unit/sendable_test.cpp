@@ -38,7 +38,7 @@ struct Sending : ProgramBuilder {
 
 } // namespace
 
-TEST_CASE_METHOD(Sending, "values without ties can be sent")
+TEST_CASE_METHOD(Sending, "self-contained values can be sent")
 {
     TypeRef list = builtin("List", {builtin("String")});
     CHECK_FALSE(why_not_sendable(i64()));

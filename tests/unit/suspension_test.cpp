@@ -38,7 +38,7 @@ struct Suspension : ProgramBuilder {
 
 } // namespace
 
-TEST_CASE_METHOD(Suspension, "callers of what waits suspend and others do not")
+TEST_CASE_METHOD(Suspension, "callers of a waiting function suspend, and other functions do not")
 {
     Function* waiting = function("waiting", ask());
     Function* caller = function("caller", call(waiting));
@@ -127,7 +127,7 @@ TEST_CASE_METHOD(Suspension, "hooks and every form of receive are decided one by
     CHECK_FALSE(diagnostics.has_errors());
 }
 
-TEST_CASE_METHOD(Suspension, "what cannot wait says so and names the call that waits")
+TEST_CASE_METHOD(Suspension, "a wait where none is allowed is reported with the call that waits")
 {
     Function* fetch = function("fetch", ask());
     Function* caller = function("caller", number(1));
@@ -236,7 +236,7 @@ TEST_CASE_METHOD(Suspension, "values of an async function type wait when called"
     CHECK(as<Convert>(*with_plain->arguments[0]).operand->type == function_type());
 }
 
-TEST_CASE_METHOD(Suspension, "a waiting function in a plain place is refused")
+TEST_CASE_METHOD(Suspension, "a waiting function is refused where a non-async function is expected")
 {
     Function* fetch = function("fetch", ask());
     Function* apply = function("apply", number(1));
@@ -247,7 +247,7 @@ TEST_CASE_METHOD(Suspension, "a waiting function in a plain place is refused")
           "give the parameter of `apply` the type `async fn() -> void`");
 }
 
-TEST_CASE_METHOD(Suspension, "long loops of handlers give way")
+TEST_CASE_METHOD(Suspension, "long loops of handlers yield")
 {
     auto make = [this](std::string_view name, FunctionKind kind, Stmt* loop) {
         Function* made = function(name, block({loop}));
@@ -274,7 +274,7 @@ TEST_CASE_METHOD(Suspension, "long loops of handlers give way")
     CHECK_FALSE(endless->counts_calls);
 }
 
-TEST_CASE_METHOD(Suspension, "a loop does not give way where nothing can be suspended")
+TEST_CASE_METHOD(Suspension, "a loop does not yield where nothing can be suspended")
 {
     Stmt* round = loop(nullptr, number(0));
     Function* looping = function("looping", block({round}));
@@ -306,7 +306,7 @@ TEST_CASE_METHOD(Suspension, "a loop does not give way where nothing can be susp
     CHECK_FALSE(diagnostics.has_errors());
 }
 
-TEST_CASE_METHOD(Suspension, "functions of actors that call what waits count their calls")
+TEST_CASE_METHOD(Suspension, "actor methods that call a waiting function count their calls")
 {
     Function* waiting = function("waiting", ask());
     waiting->kind = FunctionKind::actor_method;

@@ -66,7 +66,7 @@ janus::Task<std::string> fail_with(FailMsg::With with)
 
 } // namespace
 
-TEST_CASE("an exception of C++ is a crash with its type and text", "[crash]")
+TEST_CASE("a C++ exception crashes the actor and reports its type and message", "[crash]")
 {
     World world;
     CHECK(world.run([] { return fail_with(FailMsg::With::exception); }) ==
@@ -76,7 +76,7 @@ TEST_CASE("an exception of C++ is a crash with its type and text", "[crash]")
           "ActorCrashed, cpp_exception: int");
 }
 
-TEST_CASE("a lack of memory is panic P006, and the system lives on", "[crash]")
+TEST_CASE("running out of memory is panic P006, and the system keeps running", "[crash]")
 {
     World world;
     CHECK(world.run([] { return fail_with(FailMsg::With::memory); }) ==

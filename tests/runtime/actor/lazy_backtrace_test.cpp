@@ -56,7 +56,7 @@ janus::Task<> crash_and_count(traced::Plan const* plan, SlowLog* log)
 
 } // namespace
 
-TEST_CASE("a restart does not wait for the backtrace, the program's end does", "[crash]")
+TEST_CASE("a restart does not wait for the backtrace, but program exit does", "[crash]")
 {
     SlowLog log;
     traced::Trace trace;

@@ -87,7 +87,7 @@ janus::Task<> send_later(Notes* notes)
 
 } // namespace
 
-TEST_CASE("a monitor tells once, with the reason", "[bonds]")
+TEST_CASE("a monitor fires once, with the exit reason", "[bonds]")
 {
     Notes notes;
     {
@@ -98,13 +98,13 @@ TEST_CASE("a monitor tells once, with the reason", "[bonds]")
     REQUIRE(notes.back() == "stop shutdown");
 }
 
-TEST_CASE("an abnormal end ends those linked, and theirs", "[bonds]")
+TEST_CASE("an abnormal exit propagates through links transitively", "[bonds]")
 {
     World world;
     REQUIRE(world.run(&crash_linked) == "dead dead dead ");
 }
 
-TEST_CASE("names find their actor while it lives", "[bonds]")
+TEST_CASE("a registered name resolves only while its actor is alive", "[bonds]")
 {
     World world;
     REQUIRE(world.run(&use_names) == "ok taken found typed free ok");

@@ -41,7 +41,7 @@ janus::Task<std::size_t> asks_meanwhile(std::vector<std::string>* notes)
 
 } // namespace
 
-TEST_CASE("two actors that talk all the time do not hold up what others have woken", "[fairness]")
+TEST_CASE("two busy actors do not starve actors that were woken from outside", "[fairness]")
 {
     janus::Options options;
     options.workers = 1;

@@ -128,7 +128,7 @@ janus::Task<std::int64_t> run_random_tasks(std::int64_t makers, std::int64_t rou
 
 } // namespace
 
-TEST_CASE("trouble of every kind at once ends well", "[soak]")
+TEST_CASE("concurrent asks, crashes, stops and kills all complete", "[soak]")
 {
     struct Silent final : janus::Log {
         void write(janus::LogLevel, std::string_view) noexcept override {}
@@ -142,7 +142,7 @@ TEST_CASE("trouble of every kind at once ends well", "[soak]")
     REQUIRE(system.run([] { return run_random_tasks(6, 300); }) == 6);
 }
 
-TEST_CASE("trouble of every kind in virtual time, in any order", "[soak]")
+TEST_CASE("concurrent asks, crashes, stops and kills all complete in virtual time", "[soak]")
 {
     virtual_world::World world(GENERATE(1u, 2u, 3u, 4u, 5u));
     REQUIRE(world.run([] { return run_random_tasks(4, 200); }) == 4);

@@ -115,7 +115,7 @@ std::ptrdiff_t count_notes(StopTimeoutNotes const& notes, std::string_view note)
 
 } // namespace
 
-TEST_CASE("actors that only wait for answers do not hold up the end of a program", "[stopping]")
+TEST_CASE("actors that are only waiting for replies do not delay shutdown", "[stopping]")
 {
     StopTimeoutNotes notes;
     std::int64_t const took = time_to_end<PullMsg::Pull>(100, notes);
@@ -124,7 +124,7 @@ TEST_CASE("actors that only wait for answers do not hold up the end of a program
     CHECK(count_notes(notes, "stopped") == 101);
 }
 
-TEST_CASE("many actors that sleep have no more time to stop than one", "[stopping]")
+TEST_CASE("many sleeping actors share one stop timeout", "[stopping]")
 {
     StopTimeoutNotes notes;
     std::int64_t const took = time_to_end<PullMsg::Rest>(100, notes);

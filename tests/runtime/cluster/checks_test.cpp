@@ -78,7 +78,7 @@ TEST_CASE("planted bugs of grains are found without the help of the program", "[
 }
 #endif
 
-TEST_CASE("a reminder that is forgotten with its node is found", "[cluster]")
+TEST_CASE("the checks detect a reminder that is lost with its node", "[cluster]")
 {
     must_find(Site::bug_forgets_reminder, "is not reminded", [](std::uint64_t seed, Planted bug) {
         Grains sim(seed, 3, "none", bug);
@@ -90,7 +90,7 @@ TEST_CASE("a reminder that is forgotten with its node is found", "[cluster]")
     });
 }
 
-TEST_CASE("a node that does not stop at a full mailbox is found", "[cluster]")
+TEST_CASE("the checks detect a node that ignores a full mailbox", "[cluster]")
 {
     must_find(Site::bug_hides_full_mailbox, "full mailbox", [](std::uint64_t seed, Planted bug) {
         Grains sim(seed, 2, "none", bug);
@@ -103,7 +103,7 @@ TEST_CASE("a node that does not stop at a full mailbox is found", "[cluster]")
     });
 }
 
-TEST_CASE("a grain that other nodes cannot reach is found, though none has tried", "[cluster]")
+TEST_CASE("the checks detect an unreachable grain even if no node has called it", "[cluster]")
 {
     must_find(Site::bug_ignores_pending_subscriber, "does not answer",
               [](std::uint64_t seed, Planted bug) {
@@ -123,7 +123,8 @@ TEST_CASE("a grain that is busy for long breaks no invariant", "[cluster]")
     CHECK(sim.finish() == "");
 }
 
-TEST_CASE("a supervisor that breaks its strategy is found, also on one node", "[cluster]")
+TEST_CASE("the checks detect a supervisor that violates its strategy, even on one node",
+          "[cluster]")
 {
     must_find(Site::bug_restarts_wrongly, "breaks its rules", [](std::uint64_t seed, Planted bug) {
         Cluster sim(seed, 1, "none", bug);

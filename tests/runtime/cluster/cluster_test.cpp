@@ -32,7 +32,7 @@ TEST_CASE("planted bugs of a cluster are found within 200 seeds", "[cluster]")
 }
 #endif
 
-TEST_CASE("a grain is back soon after its process or its machine has died", "[cluster]")
+TEST_CASE("a grain is reactivated soon after its process or machine dies", "[cluster]")
 {
     for (bool const with_machine : {false, true}) {
         Grains sim(7, 3);
@@ -49,7 +49,7 @@ TEST_CASE("a grain is back soon after its process or its machine has died", "[cl
     }
 }
 
-TEST_CASE("a node that was declared dead begins anew, and its plain actors live on", "[cluster]")
+TEST_CASE("a node that was declared dead rejoins, and its plain actors keep running", "[cluster]")
 {
     Grains sim(2, 3);
     auto const actor = sim.world.node(1).spawn<Port>();
@@ -65,7 +65,7 @@ TEST_CASE("a node that was declared dead begins anew, and its plain actors live 
     CHECK(sim.finish() == "");
 }
 
-TEST_CASE("one bad link evicts nobody of three, and one of two", "[cluster]")
+TEST_CASE("one bad link evicts no node out of three, but one node out of two", "[cluster]")
 {
     for (std::size_t const nodes : {3U, 2U}) {
         Grains sim(3, nodes);
@@ -76,7 +76,7 @@ TEST_CASE("one bad link evicts nobody of three, and one of two", "[cluster]")
     }
 }
 
-TEST_CASE("without the store reads go on, from any node, until its patience is over", "[cluster]")
+TEST_CASE("during a store outage any node serves reads until the grace period ends", "[cluster]")
 {
     Grains sim(4, 3);
     REQUIRE(sim.move(1, "node-2") == "");
@@ -114,7 +114,7 @@ TEST_CASE("after a power cut a new node need not wait again", "[cluster]")
     CHECK(sim.now() < 209'000);
 }
 
-TEST_CASE("a new node is filled, and one that drains is emptied", "[cluster]")
+TEST_CASE("grains are rebalanced onto a new node and migrated off a draining one", "[cluster]")
 {
     Grains sim(9, 2);
     for (std::int64_t key = 0; key < 100; ++key) {
@@ -130,7 +130,7 @@ TEST_CASE("a new node is filled, and one that drains is emptied", "[cluster]")
     CHECK(sim.move(1, "node-2") == "unknown_node");
 }
 
-TEST_CASE("a grain without state wakes where it was moved to", "[cluster]")
+TEST_CASE("a stateless grain is activated on the node that it migrated to", "[cluster]")
 {
     Grains sim(11, 3);
     for (std::int64_t key = 0; key < 10; ++key) {

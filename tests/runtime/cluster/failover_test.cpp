@@ -6,7 +6,7 @@
 
 namespace world_test {
 
-TEST_CASE("what a standby lacks is written back, also of grains that have moved", "[cluster]")
+TEST_CASE("writes that a standby lacks are written back, even for migrated grains", "[cluster]")
 {
     for (int const lag : {0, 3'000}) {
         Grains sim(1, 3);
@@ -43,7 +43,7 @@ TEST_CASE("changes of a large state are written back long after its snapshot", "
     CHECK(sim.ask(1, 3) == "203");
 }
 
-TEST_CASE("a standby that has everything stops no read and evicts nobody", "[cluster]")
+TEST_CASE("failover to an up-to-date standby interrupts no read and evicts no node", "[cluster]")
 {
     Grains sim(3, 3);
     REQUIRE(sim.ask(1, 1) == "1");
@@ -73,7 +73,7 @@ TEST_CASE("a member that the standby never knew still writes back", "[cluster]")
 }
 
 // A request that was meant for the former server deletes that of a node which had left there.
-TEST_CASE("a member without a heartbeat is silent too", "[cluster]")
+TEST_CASE("a member whose heartbeat row is missing counts as silent", "[cluster]")
 {
     Grains sim(6, 3);
     sim.world.crash(1, true);
@@ -83,7 +83,7 @@ TEST_CASE("a member without a heartbeat is silent too", "[cluster]")
 }
 
 // In these a death comes back by a probe, after the standby has forgotten it.
-TEST_CASE("a node that has given a member up joins again if that lives", "[cluster]")
+TEST_CASE("a node rejoins if a member that it presumed dead is still alive", "[cluster]")
 {
     CHECK(run_workload(46'537) == "");
     CHECK(run_workload(64'449) == "");

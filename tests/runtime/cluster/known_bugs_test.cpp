@@ -8,8 +8,7 @@
 namespace world_test {
 
 // akkadotnet/akka.net#8583, dapr/dapr#9968
-TEST_CASE("nodes that start in the same instant make one cluster, whichever answer is lost",
-          "[cluster]")
+TEST_CASE("nodes that start simultaneously form one cluster, whichever reply is lost", "[cluster]")
 {
     World::Settings settings = Cluster::settings(3, "none");
     while (++settings.failing_exchange < 30) {
@@ -37,7 +36,7 @@ TEST_CASE("a handover ends, whichever side dies at whichever moment", "[cluster]
 }
 
 // dapr/dapr#10327
-TEST_CASE("a connection whose end is told twice is made anew once", "[cluster]")
+TEST_CASE("a connection whose close is reported twice is reopened only once", "[cluster]")
 {
     Grains sim(2, 3);
     sim.world.network().doubles_ends = true;
@@ -52,7 +51,7 @@ TEST_CASE("a connection whose end is told twice is made anew once", "[cluster]")
 }
 
 // erlang/otp#11360
-TEST_CASE("nothing names a node that is dead", "[cluster]")
+TEST_CASE("no cluster query returns a dead node", "[cluster]")
 {
     Grains sim(3, 3);
     auto const actor = sim.on_node(1);
@@ -67,7 +66,8 @@ TEST_CASE("nothing names a node that is dead", "[cluster]")
 }
 
 // dotnet/orleans#10262
-TEST_CASE("the dead may be deleted from the table, even before they know", "[cluster]")
+TEST_CASE("dead members may be deleted from the table before they learn of their death",
+          "[cluster]")
 {
     Grains sim(4, 3);
     REQUIRE(sim.move(1, "node-2") == "");
@@ -82,7 +82,7 @@ TEST_CASE("the dead may be deleted from the table, even before they know", "[clu
 }
 
 // cockroachdb/cockroach#46660
-TEST_CASE("after a power cut all callers may come at once", "[cluster]")
+TEST_CASE("after a power cut all callers may arrive at once", "[cluster]")
 {
     constexpr std::int64_t callers = JANUS_SANITIZED ? 200 : 10'000;
     Grains sim(5, 2);
@@ -109,7 +109,7 @@ TEST_CASE("after a power cut all callers may come at once", "[cluster]")
 }
 
 // erlang/otp#11308
-TEST_CASE("dials that fail leave nothing behind", "[cluster]")
+TEST_CASE("failed connection attempts leak nothing", "[cluster]")
 {
     World::Settings settings = Cluster::settings(3, "none");
     settings.limits.milliseconds = 100'000'000;
@@ -126,7 +126,7 @@ TEST_CASE("dials that fail leave nothing behind", "[cluster]")
 }
 
 // dapr/dapr#10145
-TEST_CASE("one grain that waits in a message keeps no other from moving", "[cluster]")
+TEST_CASE("a grain that is blocked in a handler does not keep others from migrating", "[cluster]")
 {
     Grains sim(7, 2);
     for (std::int64_t key = 0; key < 10; ++key) {
@@ -142,7 +142,7 @@ TEST_CASE("one grain that waits in a message keeps no other from moving", "[clus
 }
 
 // dotnet/orleans#7505
-TEST_CASE("wall clocks that are ten minutes apart evict nobody", "[cluster]")
+TEST_CASE("wall clocks that are ten minutes apart evict no node", "[cluster]")
 {
     Grains sim(8, 7);
     auto const [first, last] =

@@ -7,7 +7,7 @@
 
 namespace world_test {
 
-TEST_CASE("a mailbox that would outlast a drain goes along, in order", "[cluster]")
+TEST_CASE("a mailbox that would outlast a drain is transferred in order", "[cluster]")
 {
     Grains sim(1, 3);
     REQUIRE(sim.move(1, "node-2") == "");
@@ -25,7 +25,7 @@ TEST_CASE("a mailbox that would outlast a drain goes along, in order", "[cluster
     CHECK(sim.ask(1, 0) == "400");
 }
 
-TEST_CASE("a node that drains passes on the answers of a mailbox that has gone along", "[cluster]")
+TEST_CASE("a draining node forwards the replies for a transferred mailbox", "[cluster]")
 {
     Grains sim(2, 3);
     REQUIRE(sim.move(1, "node-2") == "");
@@ -66,7 +66,7 @@ TEST_CASE("what grains send stays in order while they and their receiver are dra
     CHECK(is_seen);
 }
 
-TEST_CASE("a grain that has moved waits for a slow link of its former node", "[cluster]")
+TEST_CASE("a migrated grain waits for a slow link of its former node", "[cluster]")
 {
     Grains sim(1, 3);
     Tally::counted = [](std::int64_t key, std::int64_t count) {
@@ -87,7 +87,7 @@ TEST_CASE("a grain that has moved waits for a slow link of its former node", "[c
     CHECK(sim.ask(0, 0) == "3");
 }
 
-TEST_CASE("a grain that sends to itself moves twice in a row without a long pause", "[cluster]")
+TEST_CASE("a grain that sends to itself migrates twice in a row without a long pause", "[cluster]")
 {
     Grains sim(1, 3);
     REQUIRE(sim.move(1, "node-1") == "");
@@ -113,12 +113,12 @@ TEST_CASE("a mailbox stays in order if the node that has accepted it dies", "[cl
     CHECK(run_workload(2'788) == "");
 }
 
-TEST_CASE("a node that gets a grain after its drain still passes on all answers", "[cluster]")
+TEST_CASE("a node that receives a grain after its drain still forwards all replies", "[cluster]")
 {
     CHECK(run_workload(9'795) == "");
 }
 
-TEST_CASE("a request that nobody waits for any more is not begun on another node", "[cluster]")
+TEST_CASE("an abandoned request is not started on another node", "[cluster]")
 {
     Grains sim(3, 2);
     REQUIRE(sim.move(1, "node-2") == "");
@@ -131,7 +131,7 @@ TEST_CASE("a request that nobody waits for any more is not begun on another node
     CHECK(sim.finish() == "");
 }
 
-TEST_CASE("a large message holds up those for its receiver, and no others", "[cluster]")
+TEST_CASE("a large message delays only the messages for the same receiver", "[cluster]")
 {
     for (bool const breaks : {false, true}) {
         Grains sim(4, 2);

@@ -162,7 +162,7 @@ TEST_CASE("a field that the program does not know is kept in every collection", 
     CHECK(stored(old, &kept) == bytes);
 }
 
-TEST_CASE("a kept field goes where its element goes", "[codec]")
+TEST_CASE("an unknown field stays with its element when the element moves", "[codec]")
 {
     NewLine const cup{"cup", 1, "red"};
     NewLine const pot{"pot", 2, "blue"};
@@ -195,7 +195,7 @@ TEST_CASE("a kept field goes where its element goes", "[codec]")
     CHECK(after([](Lines& lines, auto) { lines = Lines{}; }).is_empty());
 }
 
-TEST_CASE("elements of a set that differ only in an unknown field are one", "[codec]")
+TEST_CASE("set elements that differ only in an unknown field are equal", "[codec]")
 {
     HashMap<String, Set<NewLine>> const sets{{"x", {{"cup", 1, "red"}, {"cup", 1, "blue"}}}};
     auto const bytes = janus::encode(sets);

@@ -248,7 +248,7 @@ TEST_CASE("numbers widen, but never lose their value", "[codec]")
           janus::some(janus::max_of<janus::u128>));
 }
 
-TEST_CASE("a union that contains itself is never left with a hole", "[codec]")
+TEST_CASE("a recursive union is never decoded with a missing child", "[codec]")
 {
     Tree const leaf{Tree::Leaf{5}};
     Tree const tree{Tree::Node{leaf, Tree{Tree::Node{leaf, leaf}}}};
@@ -284,7 +284,7 @@ TEST_CASE("nesting is bounded in both directions", "[codec]")
     CHECK(janus::decode<Chain>(body).is_none());
 }
 
-TEST_CASE("a huge count costs nothing", "[codec]")
+TEST_CASE("a huge element count does not cause a huge allocation", "[codec]")
 {
     std::string body;
     janus::detail::append_varint(body, (janus::u128{1} << 60) << 3 | 2u);

@@ -73,7 +73,7 @@ TEST_CASE("in virtual time files are read where they are awaited", "[files]")
     CHECK(world.run(write_and_read) == "written one two NotFound");
 }
 
-TEST_CASE("with threads files are read on a side thread", "[files]")
+TEST_CASE("with threads files are read on the blocking pool", "[files]")
 {
     MemoryFileSystem files;
     janus::Options options;
@@ -82,7 +82,7 @@ TEST_CASE("with threads files are read on a side thread", "[files]")
     CHECK(system.run(write_and_read) == "written one two NotFound");
 }
 
-TEST_CASE("what a blocking function throws comes back to the actor", "[files]")
+TEST_CASE("an exception from a blocking function is rethrown in the actor", "[files]")
 {
     janus::Options options;
     options.store = "memory";
@@ -90,7 +90,7 @@ TEST_CASE("what a blocking function throws comes back to the actor", "[files]")
     CHECK(system.run(thrown_while_blocking) == "from a side thread");
 }
 
-TEST_CASE("an exception does not stay with the job of a side thread", "[files]")
+TEST_CASE("a job of the blocking pool does not retain its exception", "[files]")
 {
     auto const thrown = std::make_shared<int>();
     janus::detail::BlockingCall job([&thrown] { throw thrown; });

@@ -77,7 +77,7 @@ TEST_CASE("requests that come during a commit share the next one", "[grain]")
     CHECK(disk.commits == 2);
 }
 
-TEST_CASE("what was read from a turn that is not stored fails with it", "[grain]")
+TEST_CASE("a read fails if the turn whose state it saw is not stored", "[grain]")
 {
     SlowDisk disk;
     disk.refused = 1;
@@ -85,14 +85,14 @@ TEST_CASE("what was read from a turn that is not stored fails with it", "[grain]
     CHECK(disk.ask({0}) == Answers{"0"});
 }
 
-TEST_CASE("a message that nobody waits for is not lost with the turn before it", "[grain]")
+TEST_CASE("a one-way message is not lost when the turn before it fails", "[grain]")
 {
     SlowDisk disk;
     disk.refused = 1;
     CHECK(disk.ask({1, 100, 0}) == Answers{"StorageFailed", "100"});
 }
 
-TEST_CASE("a crash undoes its own turn, not those that are on their way", "[grain]")
+TEST_CASE("a crash rolls back its own turn, but not turns that are being committed", "[grain]")
 {
     SlowDisk disk;
     CHECK(disk.ask({1, 1, -1, 1}) == Answers{"1", "2", "3"});
@@ -125,7 +125,7 @@ struct HeldDisk final : janus::Stores {
     std::promise<void> all_wait;
 };
 
-TEST_CASE("of many commits under way those that fail fail alone", "[grain]")
+TEST_CASE("a failed commit does not fail the other commits in flight", "[grain]")
 {
     HeldDisk disk;
     std::future<void> const all_wait = disk.all_wait.get_future();

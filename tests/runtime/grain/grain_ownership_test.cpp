@@ -56,7 +56,7 @@ template <class T> void deposit(ActorSystem& system, std::int64_t amount)
 
 } // namespace
 
-TEST_CASE("a grain that was only asked is awake in one process", "[grain][sqlite]")
+TEST_CASE("a grain that was only read is active in just one process", "[grain][sqlite]")
 {
     TemporaryFolder const folder;
     auto first = std::make_unique<ActorSystem>(options_with(folder.file("store.db")));
@@ -69,7 +69,7 @@ TEST_CASE("a grain that was only asked is awake in one process", "[grain][sqlite
     CHECK(balance<Account>(second).unwrap() == 1);
 }
 
-TEST_CASE("a grain that stored nothing is free when it sleeps", "[grain][sqlite]")
+TEST_CASE("a grain that stored nothing is released when it deactivates", "[grain][sqlite]")
 {
     TemporaryFolder const folder;
     ActorSystem first(options_with(folder.file("store.db")));
@@ -83,7 +83,7 @@ TEST_CASE("a grain that stored nothing is free when it sleeps", "[grain][sqlite]
     CHECK(is_elsewhere<Account>(first));
 }
 
-TEST_CASE("a grain is awake once under all its names", "[grain][sqlite]")
+TEST_CASE("a grain has one activation under all of its names", "[grain][sqlite]")
 {
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");

@@ -60,7 +60,7 @@ TEST_CASE("a grain is activated by its first message and keeps its state", "[gra
     CHECK(system.grain<Account>(janus::String("ann")) == ann);
 }
 
-TEST_CASE("acknowledged state is there after the end of the program", "[grain][sqlite]")
+TEST_CASE("acknowledged state survives the end of the program", "[grain][sqlite]")
 {
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");
@@ -92,7 +92,7 @@ TEST_CASE("a crash returns to the end of the last turn, or to the last save", "[
     CHECK(balance(system, "ann").unwrap() == 105);
 }
 
-TEST_CASE("messages behind the one that crashed a grain are handled", "[grain]")
+TEST_CASE("messages queued after the one that crashed a grain are handled", "[grain]")
 {
     ActorSystem system(options_with("memory"));
     auto ann = system.grain<Account>(janus::String("ann"));
@@ -115,7 +115,7 @@ TEST_CASE("a grain asks another in the middle of a changed turn", "[grain]")
     }
 }
 
-TEST_CASE("a grain without storage sleeps when idle and forgets", "[grain]")
+TEST_CASE("a grain without storage deactivates when idle and loses its state", "[grain]")
 {
     ActorSystem system(options_with("memory"));
     hooks.activated = 0;
@@ -138,7 +138,7 @@ TEST_CASE("a deactivated grain comes back with its state", "[grain]")
     CHECK(balance(system, "ann").unwrap() == 3);
 }
 
-TEST_CASE("an erased grain begins anew", "[grain]")
+TEST_CASE("an erased grain restarts from its initial state", "[grain]")
 {
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");

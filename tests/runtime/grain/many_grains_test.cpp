@@ -48,7 +48,7 @@ TEST_CASE("a grain that hibernates keeps what is not stored, and its idle time-o
     }
 }
 
-TEST_CASE("of a crowd of grains each gets all its messages, and each hook once", "[grain]")
+TEST_CASE("each of many grains gets all its messages and runs each hook once", "[grain]")
 {
     constexpr int grains = 3'000;
     int const begun = sample::hooks.activated, ended = sample::hooks.deactivated;
@@ -72,8 +72,7 @@ TEST_CASE("of a crowd of grains each gets all its messages, and each hook once",
     CHECK(sample::hooks.deactivated == ended + grains);
 }
 
-TEST_CASE("names of sleeping grains take bounded memory, and none is lost to a full disk",
-          "[grain]")
+TEST_CASE("names of inactive grains take bounded memory and survive a full disk", "[grain]")
 {
     using janus::detail::NameTable;
     janus::detail::NameArchive archive;

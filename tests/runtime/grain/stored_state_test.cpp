@@ -173,7 +173,7 @@ TEST_CASE("after any changes the store has the state", "[grain][changes]")
     CHECK(appends > 2'000);
 }
 
-TEST_CASE("a commit costs what has changed, and reading nothing", "[grain][changes]")
+TEST_CASE("a commit costs only what has changed, and a read costs nothing", "[grain][changes]")
 {
     Kept<Values> grain;
     auto const add = [&v = grain.values](std::int64_t n) {

@@ -56,7 +56,7 @@ TEST_CASE("a store whose types and keys are known causes no warning", "[grain][s
     CHECK(warnings(path).empty());
 }
 
-TEST_CASE("a type that the program does not know is named with its likeliest heir",
+TEST_CASE("a warning about an unknown stored type suggests its likeliest new name",
           "[grain][sqlite]")
 {
     TemporaryFolder const folder;
@@ -68,7 +68,7 @@ TEST_CASE("a type that the program does not know is named with its likeliest hei
     CHECK(has(text, "If that is 'sample.Account' now, write @was(\"bank.Account\")"));
 }
 
-TEST_CASE("keys of another type than the program has are named", "[grain][sqlite]")
+TEST_CASE("stored keys whose type differs from the program's are reported", "[grain][sqlite]")
 {
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");

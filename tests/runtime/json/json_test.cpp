@@ -101,7 +101,7 @@ TEST_CASE("a float is written to JSON as it prints", "[json]")
           "[0.1,1.0,16777216.0]");
 }
 
-TEST_CASE("what is no JSON says where", "[json]")
+TEST_CASE("a JSON syntax error reports its position", "[json]")
 {
     CHECK(again("") == "error at 0");
     CHECK(again("[1,]") == "error at 3");

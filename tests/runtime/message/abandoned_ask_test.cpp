@@ -43,7 +43,7 @@ janus::Task<> give_up_on_one_that_asks(Notes* notes)
 
 } // namespace
 
-TEST_CASE("a request that nobody waits for any more is not begun", "[ask]")
+TEST_CASE("an abandoned request is not started", "[ask]")
 {
     Notes notes;
     World world;
@@ -51,7 +51,7 @@ TEST_CASE("a request that nobody waits for any more is not begun", "[ask]")
     REQUIRE(notes == Notes{"Timeout", "2", "put", "waited"});
 }
 
-TEST_CASE("who gives up cancels what the handler of the request asks others", "[ask]")
+TEST_CASE("abandoning a request cancels the nested requests of its handler", "[ask]")
 {
     Notes notes;
     World world;

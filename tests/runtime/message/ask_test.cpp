@@ -76,7 +76,7 @@ janus::Task<std::string> acknowledge()
 
 } // namespace
 
-TEST_CASE("what an ask can end with", "[ask]")
+TEST_CASE("an ask reports each of its possible outcomes", "[ask]")
 {
     World world;
     REQUIRE(world.run([] { return ask_one(ProbeMsg::Take{}); }) == "0");
@@ -89,14 +89,14 @@ TEST_CASE("what an ask can end with", "[ask]")
     REQUIRE(world.run(&acknowledge) == "ok");
 }
 
-TEST_CASE("an ask waits five seconds", "[ask]")
+TEST_CASE("an ask times out after five seconds by default", "[ask]")
 {
     World world;
     REQUIRE(world.run([] { return ask_one(ProbeMsg::Wait{60'000, {}}); }) == "Timeout");
     REQUIRE(world.now() == 5'000);
 }
 
-TEST_CASE("a nested ask inherits the deadline, and a late answer finds nobody", "[ask]")
+TEST_CASE("a nested ask inherits the deadline, and a late reply is dropped", "[ask]")
 {
     Notes notes;
     World world;
@@ -118,7 +118,7 @@ TEST_CASE("waiting for an empty reply panics", "[actor]")
 }
 
 // In real time: only a worker puts timers off.
-TEST_CASE("a distant deadline passes although its timer was put off", "[actor]")
+TEST_CASE("a distant deadline expires although its timer was postponed", "[actor]")
 {
     janus::Options options;
     options.workers = 1;

@@ -87,7 +87,7 @@ void start_in_a_circle(Cluster& sim, std::span<Part> parts)
     }
 }
 
-TEST_CASE("who waits for the one that floods it goes on", "[mailbox]")
+TEST_CASE("a blocked sender continues if its receiver is flooding it", "[mailbox]")
 {
     // The second is in its loop all the time, so it makes no room.
     std::array parts{Part{.sends = 6}, Part{.sends = 100, .takes = 1}};
@@ -99,7 +99,7 @@ TEST_CASE("who waits for the one that floods it goes on", "[mailbox]")
     CHECK(parts[0].max_waiting <= 6);
 }
 
-TEST_CASE("a slow end holds up a whole pipeline", "[mailbox]")
+TEST_CASE("a slow last stage applies backpressure to the whole pipeline", "[mailbox]")
 {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         std::array parts{Part{.sends = 1'000}, Part{.passes = 1}, Part{.passes = 1},
@@ -113,7 +113,8 @@ TEST_CASE("a slow end holds up a whole pipeline", "[mailbox]")
     }
 }
 
-TEST_CASE("two that fill each other at the same moment do not both wait", "[mailbox][threads]")
+TEST_CASE("two actors that fill each other's mailbox at once do not both wait",
+          "[mailbox][threads]")
 {
     using namespace janus::detail;
     static constexpr ActorKind kind{"full", MailboxLimits({.capacity = 1})};

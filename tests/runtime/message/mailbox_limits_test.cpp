@@ -193,7 +193,7 @@ TEST_CASE("a send in a loop to a full mailbox suspends its sender", "[mailbox]")
     REQUIRE(world.now() >= busy);
 }
 
-TEST_CASE("a full mailbox that rejects takes nothing more and does not hold up anybody",
+TEST_CASE("a full mailbox with the reject policy refuses messages and blocks no sender",
           "[mailbox]")
 {
     World rejecting;
@@ -216,7 +216,7 @@ TEST_CASE("an unbounded mailbox takes everything", "[mailbox]")
     REQUIRE(notes_of_ten<MailboxPolicy::unbounded>(world).size() == 11);
 }
 
-TEST_CASE("what is sent on trial, and an ask, find out that a mailbox is full", "[mailbox]")
+TEST_CASE("try_send and ask report a full mailbox", "[mailbox]")
 {
     World world;
     Notes notes;

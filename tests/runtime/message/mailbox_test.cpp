@@ -127,7 +127,7 @@ janus::Task<std::int64_t> try_until_full()
 
 } // namespace
 
-TEST_CASE("an actor of two protocols, and what happens after a silence", "[mailbox]")
+TEST_CASE("an actor handles two protocols and a receive timeout", "[mailbox]")
 {
     Notes notes;
     World world;
@@ -144,19 +144,19 @@ TEST_CASE("a stopped actor handles what came before and nothing that came after"
     REQUIRE(world.log.has("dead letter: ProbeMsg.Put to an actor that is gone"));
 }
 
-TEST_CASE("no cycle of senders that wait for room can close", "[mailbox]")
+TEST_CASE("senders that wait for mailbox capacity cannot deadlock in a cycle", "[mailbox]")
 {
     World world;
     REQUIRE(world.run([] { return flood_each_other(30'000); }) == 90'000);
 }
 
-TEST_CASE("a full mailbox refuses what may be refused", "[mailbox]")
+TEST_CASE("a full mailbox refuses try_send", "[mailbox]")
 {
     World world;
     REQUIRE(world.run(&try_until_full) == 10'000);
 }
 
-TEST_CASE("senders wait for room on real threads too", "[mailbox]")
+TEST_CASE("senders wait for mailbox capacity on real threads too", "[mailbox]")
 {
     janus::Options options;
     options.workers = 2;

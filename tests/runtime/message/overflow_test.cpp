@@ -97,7 +97,7 @@ template <std::uint32_t capacity> overflow_test::Seen read_flood(std::int64_t it
 
 } // namespace
 
-TEST_CASE("what a flooded mailbox keeps of each sender stays in order", "[mailbox]")
+TEST_CASE("a flooded mailbox keeps each sender's remaining messages in order", "[mailbox]")
 {
     constexpr std::int64_t items = 20'000;
     auto const small = read_flood<senders>(items);

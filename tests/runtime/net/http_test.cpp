@@ -77,14 +77,14 @@ std::string answer_to(std::string const& path, bool& served)
 
 } // namespace
 
-TEST_CASE("a server answers and ends when it is stopped", "[http]")
+TEST_CASE("a server responds to requests and ends when it is stopped", "[http]")
 {
     bool served = false;
     CHECK(answer_to("/hello", served) == "200 GET /hello");
     CHECK(served);
 }
 
-TEST_CASE("a handler that panics answers 500 and does not end its server", "[http]")
+TEST_CASE("a handler that panics responds with 500 and does not end its server", "[http]")
 {
     bool served = false;
     CHECK(answer_to("/panic", served) == "500 ");

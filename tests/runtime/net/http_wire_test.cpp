@@ -126,7 +126,7 @@ std::string answer_by(std::string const& answer, janus::String const& method)
 
 } // namespace
 
-TEST_CASE("a request that a server does not take is answered", "[http]")
+TEST_CASE("a request that the server rejects gets an error response", "[http]")
 {
     Server const server;
     std::string const head = "POST / HTTP/1.1\r\nHost: x\r\n";
@@ -163,7 +163,7 @@ TEST_CASE("a request target is a path or a valid URL", "[http]")
     }
 }
 
-TEST_CASE("who still sends a refused body can read the refusal", "[http]")
+TEST_CASE("a client that is still sending a refused body can read the refusal", "[http]")
 {
     Server const server;
     RawClient client(server);
@@ -172,7 +172,7 @@ TEST_CASE("who still sends a refused body can read the refusal", "[http]")
     CHECK(client.rest().starts_with("HTTP/1.1 413 Payload Too Large\r\n"));
 }
 
-TEST_CASE("a client that expects 100-continue is told to go on", "[http]")
+TEST_CASE("a client that expects 100-continue is told to continue", "[http]")
 {
     Server const server;
     RawClient client(server);
@@ -182,7 +182,7 @@ TEST_CASE("a client that expects 100-continue is told to go on", "[http]")
     CHECK(client.head().starts_with("HTTP/1.1 200 OK\r\n"));
 }
 
-TEST_CASE("a client that takes too long is told so, and an idle one is not", "[http]")
+TEST_CASE("a slow client gets a timeout response, and an idle one does not", "[http]")
 {
     Server const server(1);
     RawClient idle(server);
@@ -220,7 +220,7 @@ TEST_CASE("unfinished bodies take no more memory than a few whole ones", "[http]
           "HTTP/1.1 200");
 }
 
-TEST_CASE("requests that come at once are answered in their order", "[http]")
+TEST_CASE("pipelined requests get their responses in order", "[http]")
 {
     Server const server;
     RawClient client(server);
@@ -233,7 +233,7 @@ TEST_CASE("requests that come at once are answered in their order", "[http]")
     CHECK(answers.ends_with("\r\n\r\nGET /c 0"));
 }
 
-TEST_CASE("the client waits for the answer behind interim ones", "[http]")
+TEST_CASE("the client waits for the final response after interim ones", "[http]")
 {
     std::string const interim =
         "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n";

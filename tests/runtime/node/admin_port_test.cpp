@@ -55,7 +55,7 @@ janus::Task<> become_idle()
     co_await idling;
 }
 
-TEST_CASE("the admin port answers while the only worker is blocked", "[node][admin]")
+TEST_CASE("the admin port responds while the only worker is blocked", "[node][admin]")
 {
     Observed node;
     std::atomic<bool> is_blocked{false};

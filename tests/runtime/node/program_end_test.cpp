@@ -54,7 +54,7 @@ private:
 
 } // namespace
 
-TEST_CASE("actors stop in reverse order, each after what it has", "[program]")
+TEST_CASE("actors stop in reverse order, each after handling its mailbox", "[program]")
 {
     traced::Trace trace;
     {
@@ -86,14 +86,14 @@ TEST_CASE("a signal ends cluster.run()", "[program]")
     SUCCEED();
 }
 
-TEST_CASE("a signal cancels a main that does not listen", "[program]")
+TEST_CASE("a signal cancels a main that does not handle signals", "[program]")
 {
     janus::ActorSystem system{two_workers()};
     system.end_on_signals();
     REQUIRE_THROWS_AS(system.run(&raise_and_sleep), janus::EscapedError);
 }
 
-TEST_CASE("nobody waits long for a main that never waits", "[program]")
+TEST_CASE("shutdown does not wait long for a main that never suspends", "[program]")
 {
     janus::Options options = two_workers();
     options.shutdown = janus::milliseconds(1);

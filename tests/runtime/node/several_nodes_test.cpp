@@ -41,7 +41,7 @@ void visit()
     janus::log::debug("seen");
 }
 
-TEST_CASE("each node has its own variables and arguments and level of the log", "[node]")
+TEST_CASE("each node has its own variables, arguments and log level", "[node]")
 {
     Node one("a", janus::LogLevel::info);
     one.system.run(&visit);

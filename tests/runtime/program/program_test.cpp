@@ -67,7 +67,7 @@ Task<> deposits()
 
 } // namespace
 
-TEST_CASE("what main returns is the exit code", "[program]")
+TEST_CASE("the result of main is the exit code", "[program]")
 {
     CHECK(run({}, &print_arguments).code == 0);
     CHECK(run({}, &seven).code == 7);
@@ -134,7 +134,7 @@ TEST_CASE("a store that cannot be used ends the program with 2 before main", "[p
         mentions(absent.err, "program: cannot use store '" + folder.file("absent/store.db") + "'"));
 }
 
-TEST_CASE("state outlives the program where --store says", "[program][store]")
+TEST_CASE("state outlives the program in the store that --store names", "[program][store]")
 {
     TemporaryFolder const folder;
     std::vector<std::string> const options{"--store", folder.file("store.db")};

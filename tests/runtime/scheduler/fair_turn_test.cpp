@@ -29,20 +29,20 @@ Notes run_two(LoopMsg const& message)
 
 } // namespace
 
-TEST_CASE("a loop with a limit of its own gives way after that many rounds", "[fairness]")
+TEST_CASE("a loop with its own limit yields after that many iterations", "[fairness]")
 {
     REQUIRE(run_two(LoopMsg{LoopMsg::Limited{5}}) ==
             Notes{"a0", "b0", "a1", "a2", "b1", "b2", "a3", "a4", "b3", "b4"});
 }
 
-TEST_CASE("the limit of the actor's class holds where none is given", "[fairness]")
+TEST_CASE("the limit of the actor's class applies if a loop has none", "[fairness]")
 {
     // Making the turn counts as well, and the round that ends a turn is the first of the next.
     REQUIRE(run_two(LoopMsg{LoopMsg::Plain{7}}) == Notes{"a0", "a1", "b0", "b1", "a2", "a3", "a4",
                                                          "a5", "b2", "b3", "b4", "b5", "a6", "b6"});
 }
 
-TEST_CASE("an endless loop holds up nobody and can be killed", "[fairness]")
+TEST_CASE("an endless loop starves no other actor and can be killed", "[fairness]")
 {
     World world;
     std::int64_t answer = 0;

@@ -29,7 +29,7 @@ struct Begun : StealTrial {
 
 } // namespace
 
-TEST_CASE("stealing that gains little is followed by rests that grow", "[scheduler]")
+TEST_CASE("stealing that gains little backs off for growing intervals", "[scheduler]")
 {
     Begun trial;
     REQUIRE(trial.is_eager(millisecond));
@@ -50,7 +50,7 @@ TEST_CASE("stealing that gains little is followed by rests that grow", "[schedul
     }
 }
 
-TEST_CASE("stealing that pays makes eager for a while", "[scheduler]")
+TEST_CASE("profitable stealing makes the worker steal eagerly for a while", "[scheduler]")
 {
     Begun trial;
     std::int64_t const now = millisecond + StealTrial::duration;
@@ -68,7 +68,7 @@ TEST_CASE("turns that take long are always worth another core", "[scheduler]")
     REQUIRE(trial.judge(Sample{millisecond + StealTrial::duration, 15, 0}) == Verdict::paid);
 }
 
-TEST_CASE("one long turn before tells nothing about the others", "[scheduler]")
+TEST_CASE("a single long turn is not enough to judge stealing", "[scheduler]")
 {
     Begun trial{1};
     std::int64_t const now = millisecond + StealTrial::duration;
@@ -78,14 +78,14 @@ TEST_CASE("one long turn before tells nothing about the others", "[scheduler]")
     REQUIRE(!trial.is_eager(now));
 }
 
-TEST_CASE("few short turns in a queue are not worth the way", "[scheduler]")
+TEST_CASE("a few short turns in a queue are not worth stealing", "[scheduler]")
 {
     Begun const trial; // turns of a microsecond
     REQUIRE(!trial.is_worth(19));
     REQUIRE(trial.is_worth(20));
 }
 
-TEST_CASE("what was stolen without a gain is left to the others", "[scheduler]")
+TEST_CASE("work that was stolen without a gain is left to the other workers", "[scheduler]")
 {
     using namespace janus::detail;
     ManualClock clock;
@@ -116,7 +116,7 @@ TEST_CASE("what was stolen without a gain is left to the others", "[scheduler]")
     REQUIRE(taken + shared == cells.size());
 }
 
-TEST_CASE("a loop that gives way counts as one long turn", "[scheduler]")
+TEST_CASE("a loop that yields counts as one long turn", "[scheduler]")
 {
     janus::ActorSystem system{two_workers()};
     std::vector<std::string> notes;

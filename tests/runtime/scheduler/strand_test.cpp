@@ -51,7 +51,7 @@ struct Cells {
 
 } // namespace
 
-TEST_CASE("who is woken before its turn is over waits for its end", "[scheduler]")
+TEST_CASE("a cell that is woken during its own turn waits for the turn to end", "[scheduler]")
 {
     Cells cells;
     REQUIRE(cells.strand.enter(cells.first));
@@ -67,7 +67,8 @@ TEST_CASE("who is woken before its turn is over waits for its end", "[scheduler]
     cells.strand.leave();
 }
 
-TEST_CASE("a strand is reserved for who gives way in the middle of a message", "[scheduler]")
+TEST_CASE("a strand stays reserved for a cell that yields in the middle of a message",
+          "[scheduler]")
 {
     Cells cells;
     REQUIRE(cells.strand.enter(cells.first));

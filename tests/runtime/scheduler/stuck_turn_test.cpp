@@ -150,7 +150,8 @@ struct Fixture {
 
 } // namespace stuck
 
-TEST_CASE_METHOD(stuck::Fixture, "another worker takes what waits behind a long turn",
+TEST_CASE_METHOD(stuck::Fixture,
+                 "another worker takes over the work that is queued behind a long turn",
                  "[fairness][threads]")
 {
     stuck::Event told;
@@ -172,8 +173,7 @@ TEST_CASE_METHOD(stuck::Fixture, "a turn that lasts a second is reported", "[fai
     open.set();
 }
 
-TEST_CASE_METHOD(stuck::Fixture, "a spare worker stands in for one that is stuck",
-                 "[fairness][threads]")
+TEST_CASE_METHOD(stuck::Fixture, "a spare worker replaces a stuck worker", "[fairness][threads]")
 {
     stuck::Event told;
     block(spawn());

@@ -6,7 +6,7 @@
 
 using janus::detail::TimeSlice;
 
-TEST_CASE("a turn whose rounds took no time gets more, once", "[fairness]")
+TEST_CASE("the time slice of a turn with fast iterations is extended once", "[fairness]")
 {
     TimeSlice slice;
     slice.begin(7, 1'000);
@@ -14,14 +14,14 @@ TEST_CASE("a turn whose rounds took no time gets more, once", "[fairness]")
     REQUIRE_FALSE(slice.extend(7, 3'000));
 }
 
-TEST_CASE("a turn of slow rounds gets no more", "[fairness]")
+TEST_CASE("the time slice of a turn with slow iterations is not extended", "[fairness]")
 {
     TimeSlice slice;
     slice.begin(7, 1'000);
     REQUIRE_FALSE(slice.extend(7, 1'000 + TimeSlice::max_extensible_time));
 }
 
-TEST_CASE("the time slice of one turn is not the next one's", "[fairness]")
+TEST_CASE("a time slice does not carry over to the next turn", "[fairness]")
 {
     TimeSlice slice;
     REQUIRE_FALSE(slice.extend(1, 0));

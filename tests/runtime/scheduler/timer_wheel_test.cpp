@@ -23,7 +23,7 @@ struct Counting : WheelEntry {
 
 } // namespace
 
-TEST_CASE("the wheel fires what a sorted list would", "[timers]")
+TEST_CASE("the timer wheel fires the same timers as a sorted list", "[timers]")
 {
     janus::detail::SeededRandom random(GENERATE(1u, 2u, 3u));
     TimerWheel wheel;

@@ -97,7 +97,7 @@ private:
 
 } // namespace
 
-TEST_CASE("strangers are turned away with the reason, which is logged once", "[world]")
+TEST_CASE("unauthenticated peers are rejected with a reason, which is logged once", "[world]")
 {
     Impostor other;
     Hello foreign = Impostor::hello();
@@ -117,7 +117,7 @@ TEST_CASE("strangers are turned away with the reason, which is logged once", "[w
     CHECK(other.logged("wire versions 7 to 7") == 1);
 }
 
-TEST_CASE("a node that connects to itself says so once", "[world]")
+TEST_CASE("a node that connects to itself logs that once", "[world]")
 {
     Impostor other;
     other.sim.world.peers(0).joined(5, "node-1");
@@ -168,7 +168,7 @@ TEST_CASE("messages to actors that ended or cannot be are answered with ActorDea
     CHECK(other.logged("to an actor that is gone") == 1);
 }
 
-TEST_CASE("no damaged byte of a conversation hurts a node, before the hello or after", "[world]")
+TEST_CASE("no corrupt byte harms a node, before or after the handshake", "[world]")
 {
     std::uint64_t rejected = 0;
     ActorName const grain{0, 0, 0, "world_test.Tally",
@@ -194,7 +194,7 @@ TEST_CASE("no damaged byte of a conversation hurts a node, before the hello or a
     CHECK(rejected > 0);
 }
 
-TEST_CASE("nodes that only messages name take bounded memory", "[world]")
+TEST_CASE("nodes that are known only from messages take bounded memory", "[world]")
 {
     Impostor other;
     std::string bytes = to_frame(Impostor::hello());
@@ -207,7 +207,7 @@ TEST_CASE("nodes that only messages name take bounded memory", "[world]")
     CHECK(other.sim.world.peers(0).all().size() == 2 + 1'024);
 }
 
-TEST_CASE("nodes talk if they have a wire version in common, whoever dials", "[world]")
+TEST_CASE("nodes connect if they share a wire version, whichever side dials", "[world]")
 {
     enum Way { it_dials, we_dial, it_probes };
     Way const way = GENERATE(it_dials, we_dial, it_probes);
@@ -233,7 +233,7 @@ TEST_CASE("nodes talk if they have a wire version in common, whoever dials", "[w
     }
 }
 
-TEST_CASE("a node of another program is told apart before the first message", "[world]")
+TEST_CASE("a node of another program is detected before the first message", "[world]")
 {
     Impostor other;
     other.say(to_frame(Hello{.cluster = "sim", .node = 9, .to = 1, .types = 1}) +

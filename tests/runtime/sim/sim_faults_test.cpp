@@ -116,7 +116,7 @@ janus::List<janus::ChildSpec> Team::children() const
 
 } // namespace
 
-TEST_CASE("grains that sleep and a store that is slow and unsure lose nothing", "[sim]")
+TEST_CASE("deactivations and a slow store with unknown outcomes lose nothing", "[sim]")
 {
     int put_away = 0;
     int slow = 0;
@@ -133,7 +133,7 @@ TEST_CASE("grains that sleep and a store that is slow and unsure lose nothing", 
     CHECK(slow > 0);
 }
 
-TEST_CASE("what a store refuses is not in the balance, all else is", "[sim]")
+TEST_CASE("the balance contains exactly the writes that the store accepted", "[sim]")
 {
     int refused = 0;
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {

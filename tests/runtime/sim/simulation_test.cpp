@@ -138,7 +138,7 @@ TEST_CASE("events name a supervisor that is gone", "[sim]")
     CHECK(std::any_of(last.begin(), last.end(), named));
 }
 
-TEST_CASE("a simulation says whether a seed failed", "[sim]")
+TEST_CASE("a simulation reports whether a seed failed", "[sim]")
 {
     REQUIRE(simulate([](janus::ActorSystem&) { return 0; }) == 0);
     REQUIRE(simulate([](janus::ActorSystem&) { return 3; }) == 1);
@@ -150,7 +150,7 @@ TEST_CASE("a simulation says whether a seed failed", "[sim]")
     REQUIRE(code == 1);
 }
 
-TEST_CASE("waiting for what never comes fails a simulation", "[sim]")
+TEST_CASE("a wait that can never end fails a simulation", "[sim]")
 {
     int const code = simulate([](janus::ActorSystem& system) -> std::int64_t {
         system.run(&wait_in_vain);
@@ -159,7 +159,7 @@ TEST_CASE("waiting for what never comes fails a simulation", "[sim]")
     REQUIRE(code == 1);
 }
 
-TEST_CASE("a program that waits for its end is ended", "[sim]")
+TEST_CASE("the simulator shuts down a program that only waits for shutdown", "[sim]")
 {
     int const code = simulate([](janus::ActorSystem& system) -> std::int64_t {
         system.run(&wait_for_the_end);

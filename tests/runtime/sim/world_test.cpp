@@ -7,7 +7,7 @@
 
 namespace world_test {
 
-TEST_CASE("an ask crosses to another node, and its answer comes back", "[world]")
+TEST_CASE("an ask crosses to another node, and its reply comes back", "[world]")
 {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         Cluster sim(seed, 2, "all");
@@ -17,7 +17,7 @@ TEST_CASE("an ask crosses to another node, and its answer comes back", "[world]"
     }
 }
 
-TEST_CASE("who waits for a node that crashes is told that it is lost", "[world]")
+TEST_CASE("a caller that waits for a crashed node learns that the node is lost", "[world]")
 {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         Cluster sim(seed);
@@ -31,7 +31,7 @@ TEST_CASE("who waits for a node that crashes is told that it is lost", "[world]"
     }
 }
 
-TEST_CASE("a monitor tells once that the other node is lost, and a link ends its actor", "[world]")
+TEST_CASE("on node loss a monitor fires once, and a link ends its actor", "[world]")
 {
     Cluster sim(5);
     std::vector<std::string> notes;
@@ -52,7 +52,7 @@ TEST_CASE("a monitor tells once that the other node is lost, and a link ends its
     CHECK(sim.finish() == "");
 }
 
-TEST_CASE("an actor that ends tells its watchers on other nodes", "[world]")
+TEST_CASE("an actor that ends notifies its watchers on other nodes", "[world]")
 {
     Cluster sim(6);
     std::vector<std::string> notes;
@@ -85,7 +85,7 @@ TEST_CASE("the same seed gives the same world", "[world]")
     CHECK(digests[0] == digests[1]);
 }
 
-TEST_CASE("a frozen node answers when it runs again, and others meanwhile", "[world]")
+TEST_CASE("a frozen node replies when it resumes, and other nodes reply meanwhile", "[world]")
 {
     Cluster sim(3, 3);
     auto const frozen = sim.on_node(1);
@@ -99,7 +99,7 @@ TEST_CASE("a frozen node answers when it runs again, and others meanwhile", "[wo
     CHECK(sim.finish() == "");
 }
 
-TEST_CASE("over a link that is cut one way the answer comes after healing", "[world]")
+TEST_CASE("over a link that is cut one way the reply arrives after healing", "[world]")
 {
     Cluster sim(3);
     auto const far = sim.on_node(1);
@@ -111,7 +111,7 @@ TEST_CASE("over a link that is cut one way the answer comes after healing", "[wo
     CHECK(sim.finish() == "");
 }
 
-TEST_CASE("actors of one number on two nodes have different pids", "[world]")
+TEST_CASE("actors with the same number on two nodes have different pids", "[world]")
 {
     Cluster sim(1, 3);
     janus::Pid const one = sim.on_node(1).id();

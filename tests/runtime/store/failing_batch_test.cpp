@@ -80,7 +80,7 @@ TEST_CASE("a damaged page fails the requests for its rows only", "[store][sqlite
     }
 }
 
-TEST_CASE("a write that finds no room fails alone", "[store][sqlite]")
+TEST_CASE("a write that runs out of space does not fail the rest of its batch", "[store][sqlite]")
 {
     janus::detail::survive_file_size_limit();
     TemporaryFolder const folder;

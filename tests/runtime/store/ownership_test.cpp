@@ -18,8 +18,8 @@ StoreKey const never_stored{"t", "k"};
 
 } // namespace
 
-TEMPLATE_TEST_CASE("who reads what nobody has stored owns it", "[store]", SqliteProvider,
-                   PostgresqlServer)
+TEMPLATE_TEST_CASE("loading a row that was never stored takes ownership of it", "[store]",
+                   SqliteProvider, PostgresqlServer)
 {
     TestType provider;
     auto first = provider.open();
@@ -38,7 +38,7 @@ TEMPLATE_TEST_CASE("who reads what nobody has stored owns it", "[store]", Sqlite
     CHECK(load(*second, never_stored).row.bytes == "a");
 }
 
-TEMPLATE_TEST_CASE("what was never stored is given back, what was is kept", "[store]",
+TEMPLATE_TEST_CASE("a row that was never stored is released, and a stored row is kept", "[store]",
                    SqliteProvider, PostgresqlServer)
 {
     TestType provider;

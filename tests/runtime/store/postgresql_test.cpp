@@ -25,7 +25,7 @@ janus::StoreRow row_after_loss(janus::Store& store)
     return result.row;
 }
 
-TEST_CASE("a killed server is named as the reason, and rows keep their owner over it", "[store]")
+TEST_CASE("a killed server is reported as the reason, and rows keep their owners", "[store]")
 {
     PostgresqlServer const server;
     auto const store = server.open();
@@ -55,7 +55,7 @@ TEST_CASE("a commit that waits for a standby is unknown, and its row is not show
           StoreStatus::unavailable);
 }
 
-TEST_CASE("a beat that waits for ever leaves no connection behind", "[store][timeout]")
+TEST_CASE("a heartbeat that hangs forever leaks no connection", "[store][timeout]")
 {
     using janus::detail::TableResult;
     PostgresqlServer const server;
@@ -75,7 +75,7 @@ TEST_CASE("a beat that waits for ever leaves no connection behind", "[store][tim
                 "SELECT 1 / (1 - count(*)) FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
 }
 
-TEST_CASE("a server that forgets the password says so, and is used again when it is set", "[store]")
+TEST_CASE("a rejected password is reported, and the store recovers once it is valid", "[store]")
 {
     PostgresqlServer const server;
     server.tell("sql", "CREATE ROLE ann LOGIN SUPERUSER PASSWORD 'secret'");
@@ -108,7 +108,7 @@ TEST_CASE("a batch that the server has undone for a deadlock is repeated", "[sto
     CHECK(commit(*store, write_of(account, 0, 1, "a")).status == StoreStatus::done);
 }
 
-TEST_CASE("after a failover that forgets, nothing is written on what was lost", "[store]")
+TEST_CASE("after a lossy failover, writes based on the lost state are refused", "[store]")
 {
     PostgresqlServer const first;
     TemporaryFolder const links;
@@ -174,7 +174,7 @@ TEST_CASE("programs that start together make the tables once", "[store]")
     }
 }
 
-TEST_CASE("a server that cannot be used is refused with the remedy", "[store]")
+TEST_CASE("a server that cannot be used is refused with a hint", "[store]")
 {
     PostgresqlServer const server;
     server.tell("sql", "CREATE ROLE guest LOGIN");

@@ -26,7 +26,7 @@ janus::StoreRow row_of(Store& store)
     return result.row;
 }
 
-TEMPLATE_TEST_CASE("the write_id of the row tells the outcome that a store could not", "[store]",
+TEMPLATE_TEST_CASE("the write_id of a row resolves a commit with an unknown outcome", "[store]",
                    MemoryProvider, ModelProvider, SqliteProvider, PostgresqlServer)
 {
     TestType provider;

@@ -51,7 +51,7 @@ void run_sql(std::string const& path, char const* sql)
 
 } // namespace
 
-TEST_CASE("a file that is no database is refused and stays as it is", "[store][sqlite]")
+TEST_CASE("a file that is not a database is refused and left unchanged", "[store][sqlite]")
 {
     TemporaryFolder const folder;
     std::string const path = folder.file("notes.txt");
@@ -100,7 +100,8 @@ TEST_CASE("a locked store is refused after a while", "[store][sqlite]")
     CHECK(refusal(path).empty());
 }
 
-TEST_CASE("who starts on a new store waits for another one that does", "[store][sqlite]")
+TEST_CASE("a process that opens a new store waits for another that is creating it",
+          "[store][sqlite]")
 {
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");
@@ -143,7 +144,7 @@ TEST_CASE("an empty file becomes a store", "[store][sqlite]")
     CHECK(refusal(folder.file("store.db")).empty());
 }
 
-TEST_CASE("a store of format 1 is carried over when no older program uses it", "[store][sqlite]")
+TEST_CASE("a store of format 1 is upgraded when no older program uses it", "[store][sqlite]")
 {
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");
@@ -157,7 +158,8 @@ TEST_CASE("a store of format 1 is carried over when no older program uses it", "
     CHECK((row.etag == 4 && row.bytes.size() == 5'000 && row.checksum == 0));
 }
 
-TEST_CASE("writes find their rows when those have other numbers, or none", "[store][sqlite]")
+TEST_CASE("writes find their rows even if the row ids have changed or do not exist",
+          "[store][sqlite]")
 {
     using namespace store_calls;
     TemporaryFolder const folder;

@@ -50,7 +50,7 @@ TEMPLATE_TEST_CASE("a store keeps what was committed", "[store]", MemoryProvider
     CHECK_FALSE(load(*store, {"m.Other", key.key}).row.has_state);
 }
 
-TEMPLATE_TEST_CASE("a store refuses a write on anything but the last state", "[store]",
+TEMPLATE_TEST_CASE("a store refuses a write that is not based on the latest state", "[store]",
                    MemoryProvider, ModelProvider, SqliteProvider, PostgresqlServer)
 {
     TestType provider;
@@ -67,8 +67,8 @@ TEMPLATE_TEST_CASE("a store refuses a write on anything but the last state", "[s
     CHECK(load(*store, key).row.bytes == "c");
 }
 
-TEMPLATE_TEST_CASE("an erased row has no state, but its etag goes on", "[store]", MemoryProvider,
-                   ModelProvider, SqliteProvider, PostgresqlServer)
+TEMPLATE_TEST_CASE("an erased row has no state, but keeps counting its etag", "[store]",
+                   MemoryProvider, ModelProvider, SqliteProvider, PostgresqlServer)
 {
     TestType provider;
     auto const store = provider.open();
@@ -105,7 +105,7 @@ TEMPLATE_TEST_CASE("many writes at once all arrive", "[store]", MemoryProvider, 
     CHECK(load(*store, {"t", "999"}).row.bytes == "999");
 }
 
-TEMPLATE_TEST_CASE("a store is there after reopening, with a higher epoch", "[store]",
+TEMPLATE_TEST_CASE("a reopened store keeps its rows and has a higher epoch", "[store]",
                    SqliteProvider, PostgresqlServer)
 {
     TestType provider;
@@ -123,7 +123,7 @@ TEMPLATE_TEST_CASE("a store is there after reopening, with a higher epoch", "[st
     CHECK(load(*store, key).row.epoch == loaded.row.epoch);
 }
 
-TEMPLATE_TEST_CASE("a row of a living process is elsewhere, of a dead one it changes hands",
+TEMPLATE_TEST_CASE("a row of a live process is refused, and a row of a dead one is taken over",
                    "[store]", SqliteProvider, PostgresqlServer)
 {
     TestType provider;
@@ -172,8 +172,8 @@ TEMPLATE_TEST_CASE("a value of any size can be appended to and replaced", "[stor
     }
 }
 
-TEMPLATE_TEST_CASE("a value beyond the limit is refused with the way out", "[store]",
-                   SqliteProvider, PostgresqlServer)
+TEMPLATE_TEST_CASE("a value beyond the limit is refused with a hint", "[store]", SqliteProvider,
+                   PostgresqlServer)
 {
     TestType provider;
     auto const store = provider.open();
@@ -188,8 +188,8 @@ TEMPLATE_TEST_CASE("a value beyond the limit is refused with the way out", "[sto
     CHECK(commit(*store, write_of(key, 0, 1, "small")).status == StoreStatus::done);
 }
 
-TEMPLATE_TEST_CASE("of many writes on one state one wins", "[store]", MemoryProvider, ModelProvider,
-                   SqliteProvider, PostgresqlServer)
+TEMPLATE_TEST_CASE("only one of many writes based on the same state succeeds", "[store]",
+                   MemoryProvider, ModelProvider, SqliteProvider, PostgresqlServer)
 {
     TestType provider;
     std::vector<std::uint64_t> winners;
@@ -207,7 +207,7 @@ TEMPLATE_TEST_CASE("of many writes on one state one wins", "[store]", MemoryProv
     CHECK(winners == std::vector<std::uint64_t>{0, 100, 200});
 }
 
-TEMPLATE_TEST_CASE("reading changes nothing and a claim shuts the owner out", "[store]",
+TEMPLATE_TEST_CASE("a read changes nothing, and a claim fences off the former owner", "[store]",
                    ModelProvider, SqliteProvider, PostgresqlServer)
 {
     TestType provider;
@@ -309,7 +309,7 @@ TEMPLATE_TEST_CASE("in a batch each commit has its own outcome", "[store]", Sqli
     }
 }
 
-TEMPLATE_TEST_CASE("the table of members takes one of two changes, and no death after a beat",
+TEMPLATE_TEST_CASE("the membership table rejects a racing change and a death after a heartbeat",
                    "[store]", SqliteProvider, PostgresqlServer)
 {
     using janus::detail::TableResult;

@@ -29,7 +29,7 @@ TEST_CASE("jitter moves a delay by at most a fifth", "[supervision]")
     REQUIRE(janus::detail::restart_delay(backoff, 1'000'000, highest) == 36'000);
 }
 
-TEST_CASE("a row of restarts ends after a time that grows with the delay", "[supervision]")
+TEST_CASE("the backoff resets after a time that grows with the delay", "[supervision]")
 {
     janus::Backoff const backoff;
     REQUIRE(janus::detail::reset_after(backoff, 0) == 10'000);
@@ -48,7 +48,7 @@ TEST_CASE("failures outside the window are forgotten", "[supervision]")
     REQUIRE(window.failed(10'600));
 }
 
-TEST_CASE("delays waited inside the window stretch it", "[supervision]")
+TEST_CASE("backoff delays extend the restart intensity window", "[supervision]")
 {
     janus::detail::IntensityWindow window({.max_restarts = 2, .period = janus::seconds(10)});
     REQUIRE_FALSE(window.failed(0));

@@ -72,7 +72,8 @@ janus::Task<std::string> start_in_dead(Plan const* plan, Trace* trace)
 
 } // namespace
 
-TEST_CASE("a significant child that a group restart stops ends nobody", "[supervision]")
+TEST_CASE("a significant child that a group restart stops does not end the supervisor",
+          "[supervision]")
 {
     Trace trace;
     Plan plan;
@@ -111,7 +112,8 @@ TEST_CASE("a member of a pool that does not start is not kept", "[supervision]")
     REQUIRE(trace.events == Events{"failed start F"});
 }
 
-TEST_CASE("members of a pool rank where the pool stands", "[supervision]")
+TEST_CASE("members of a pool start and stop at the pool's position among the children",
+          "[supervision]")
 {
     Trace trace;
     Plan plan;
@@ -134,7 +136,7 @@ TEST_CASE("start_child of a supervisor that is gone yields a dead reference", "[
     REQUIRE(world.run([&] { return start_in_dead(&plan, &trace); }) == "ActorDead");
 }
 
-TEST_CASE("a failure counts again when the window grows over it", "[supervision]")
+TEST_CASE("an old failure counts again when the window grows to include it", "[supervision]")
 {
     using janus::detail::IntensityWindow;
     IntensityWindow window({.max_restarts = 2, .period = janus::seconds(10)});

@@ -86,7 +86,7 @@ janus::Task<std::string> use_pool(Plan const* plan, Trace* trace)
 
 } // namespace
 
-TEST_CASE("a child stopped by order stays stopped", "[supervision]")
+TEST_CASE("a child that was stopped explicitly stays stopped", "[supervision]")
 {
     Trace trace;
     Plan plan;
@@ -140,7 +140,8 @@ TEST_CASE("a brutal kill waits for nothing", "[supervision]")
     REQUIRE(world.run([&] { return stop_while_hanging(&plan, &world); }) == 0);
 }
 
-TEST_CASE("an ask to a child that is down waits if it can, else says how long", "[supervision]")
+TEST_CASE("an ask to a restarting child waits if it can, or reports the remaining delay",
+          "[supervision]")
 {
     Trace trace;
     Plan plan;

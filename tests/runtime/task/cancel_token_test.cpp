@@ -5,7 +5,7 @@
 #include "../actor/two_workers.hpp"
 #include "../actor/virtual_world.hpp"
 
-TEST_CASE("what waits for a token is gone with it", "[service]")
+TEST_CASE("the callbacks of a cancel token are destroyed with it", "[service]")
 {
     virtual_world::World world;
     world.run([]() -> void {

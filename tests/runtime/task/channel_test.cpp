@@ -180,7 +180,7 @@ TEST_CASE("selects meet selects", "[channel]")
     REQUIRE_NOTHROW(system.run([] { return crossed_selects(2'000); }));
 }
 
-TEST_CASE("what a select can end with", "[channel]")
+TEST_CASE("a select reports each of its possible outcomes", "[channel]")
 {
     World world;
     REQUIRE(world.run(&select_outcomes) == "late none closed");

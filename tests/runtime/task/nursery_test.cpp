@@ -184,7 +184,7 @@ TEST_CASE("a panic in the block cancels the tasks and goes on", "[nursery]")
     REQUIRE(world.now() == 1);
 }
 
-TEST_CASE("cancelling a nursery is no failure", "[nursery]")
+TEST_CASE("cancelling a nursery is not a failure", "[nursery]")
 {
     World world;
     auto const ended = world.run([&] {
@@ -218,7 +218,7 @@ TEST_CASE("an inner nursery is cancelled with the outer one", "[nursery]")
     REQUIRE(notes == Notes{"left inner"});
 }
 
-TEST_CASE("tasks that share variables take turns", "[nursery]")
+TEST_CASE("tasks that share variables run on one strand", "[nursery]")
 {
     janus::ActorSystem system{two_workers()};
     for (int i = 0; i < 20; ++i) {

@@ -61,7 +61,7 @@ TEST_CASE("completions do not grow the stack", "[task]")
     REQUIRE(world.run([] { return many(200'000); }) == 200'000);
 }
 
-TEST_CASE("an exception comes out where the task is awaited", "[task]")
+TEST_CASE("an exception is rethrown where the task is awaited", "[task]")
 {
     World world;
     REQUIRE(world.run(&caught) == "at the bottom");

@@ -78,7 +78,7 @@ TEST_CASE("errors convert to the open set with name and text", "[values][error]"
     CHECK(janus::to_text(janus::AskError{janus::AskError::Timeout{}}) == "Timeout");
 }
 
-TEST_CASE("only errors before the handler ran exclude an effect", "[values][error]")
+TEST_CASE("maybe_executed is false only for errors that rule out any effect", "[values][error]")
 {
     using janus::AskError;
     CHECK(AskError{AskError::Timeout{}}.maybe_executed());

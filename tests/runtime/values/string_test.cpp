@@ -64,7 +64,7 @@ TEST_CASE("appending never changes a copy", "[values][string]")
     CHECK(second == String(long_text) + "13");
 }
 
-TEST_CASE("a repeated text is as long as it should be, and too long a one is refused at once",
+TEST_CASE("a repeated string has the right length, and an oversized one is refused at once",
           "[values][string]")
 {
     for (std::int64_t times : {0, 1, 23, 24, 48, 1000}) {

@@ -92,7 +92,7 @@ TEST_CASE("messages and stored states have one encoding")
     }
 }
 
-TEST_CASE("a reference comes home as the local one, and goes abroad as itself")
+TEST_CASE("a reference is remote on another node and local again when it returns")
 {
     Pair nodes;
     janus::detail::Cell cell;
@@ -107,7 +107,7 @@ TEST_CASE("a reference comes home as the local one, and goes abroad as itself")
     CHECK(home == PortMsg::Meet{local, {local, {}}});
 }
 
-TEST_CASE("a reply crosses two nodes, and its answer finds the way back")
+TEST_CASE("a Reply crosses two nodes, and its value finds the way back")
 {
     Pair nodes;
     Caller<std::int64_t> caller;
@@ -122,7 +122,7 @@ TEST_CASE("a reply crosses two nodes, and its answer finds the way back")
     CHECK(nodes.b.calls.empty());
 }
 
-TEST_CASE("whoever drops a reply from another node answers NoReply")
+TEST_CASE("dropping a Reply from another node yields NoReply")
 {
     Pair nodes;
     Caller<std::int64_t> caller;
@@ -135,7 +135,7 @@ TEST_CASE("whoever drops a reply from another node answers NoReply")
     CHECK(caller.error() == String("NoReply"));
 }
 
-TEST_CASE("a lost node answers its callers")
+TEST_CASE("the callers of a lost node get an error")
 {
     Pair nodes;
     Caller<std::int64_t> caller;
@@ -146,7 +146,7 @@ TEST_CASE("a lost node answers its callers")
     late.reply.send(1); // nobody wants it
 }
 
-TEST_CASE("an error crosses as the answer that it is")
+TEST_CASE("an error reply crosses to another node as an error")
 {
     Pair nodes;
     Caller<std::int64_t> caller;
@@ -156,7 +156,7 @@ TEST_CASE("an error crosses as the answer that it is")
     CHECK(caller.error() == String("Other"));
 }
 
-TEST_CASE("replies in lists, in options and in answers cross")
+TEST_CASE("Reply values cross inside lists, options and other replies")
 {
     Pair nodes;
     Caller<String> first;
@@ -245,7 +245,7 @@ TEST_CASE("what nests too deep is neither sent nor received")
     CHECK(nodes.a.reason.find("nests too deep") != std::string::npos);
 }
 
-TEST_CASE("a message takes at most 65,536 callers along")
+TEST_CASE("a message carries at most 65,536 Reply values")
 {
     Pair nodes;
     std::vector<Caller<String>> callers(65'537);
@@ -267,7 +267,7 @@ TEST_CASE("a message of more than 64 MiB is not sent")
     CHECK(nodes.a.reason.find("64 MiB") != std::string::npos);
 }
 
-TEST_CASE("a pid gains its node abroad and loses it at home", "[wire]")
+TEST_CASE("a pid includes its node only on other nodes", "[wire]")
 {
     Pair nodes;
     PortMsg::Load const sent{full_cargo(), {}, {}, janus::Pid{17}};

@@ -48,7 +48,7 @@ void deliver(Pair& nodes, janus::ActorRef<PortMsg> const& to, janus::detail::Env
 
 } // namespace
 
-TEST_CASE("an actor answers messages that came as bytes")
+TEST_CASE("an actor replies to messages that arrived as bytes")
 {
     Pair nodes;
     virtual_world::World world;

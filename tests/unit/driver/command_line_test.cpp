@@ -39,7 +39,7 @@ TEST_CASE("the build's call of compile is understood")
     CHECK(line.depfile_target == "/out/a.stamp");
 }
 
-TEST_CASE("what stands behind -- of a run goes to the program unchanged")
+TEST_CASE("the arguments of run after -- go to the program unchanged")
 {
     CommandLine const line =
         parsed({"run", "a.jan", "b.jan", "--store", "x.db", "--", "--workers", "2", "--", "a"});
@@ -62,7 +62,7 @@ TEST_CASE("warnings are switched with -W")
     CHECK(apply_warning_flag("", policy));
 }
 
-TEST_CASE("wrong use ends with 2 and says how it is right")
+TEST_CASE("invalid usage exits with 2 and shows the correct usage")
 {
     CHECK(finished({}).exit_code == 2);
     CHECK(finished({"a.jan"}).error.find("janusc run a.jan") != std::string::npos);
@@ -70,7 +70,7 @@ TEST_CASE("wrong use ends with 2 and says how it is right")
     CHECK(finished({"compile", "a.jan"}).exit_code == 2);
 }
 
-TEST_CASE("help and version are no mistakes")
+TEST_CASE("--help and --version are not usage errors")
 {
     CHECK(finished({"--version"}).exit_code == 0);
     CHECK(finished({"--version"}).output.starts_with("janusc "));

@@ -95,7 +95,7 @@ TEST_CASE("the cache finds what it was given, and keeps the first of two")
     CHECK_FALSE(cache.find("program-1"));
 }
 
-TEST_CASE("the cache forgets what was not used for longest, and only beyond its limit")
+TEST_CASE("the cache evicts the least recently used entries, and only beyond its limit")
 {
     Folder const folder;
     BuildCache const cache{folder.path(), 1000};

@@ -18,7 +18,7 @@ TEST_CASE("the rule a compiler writes is read with its escapes")
     CHECK(prerequisites("a.o: one\\#two\n") == Files{"one#two"});
 }
 
-TEST_CASE("a note of inputs holds until one of them changes or goes or appears")
+TEST_CASE("recorded inputs are valid until one of them changes, disappears or appears")
 {
     TemporaryFolder const folder{std::filesystem::temp_directory_path()};
     auto const path = folder.path() / "odd \"name\n.hpp";

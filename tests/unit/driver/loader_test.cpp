@@ -130,7 +130,7 @@ TEST_CASE("an unknown module is reported at its import")
     CHECK(loading.loaded.modules[0].imports[0].module == -1);
 }
 
-TEST_CASE("a circle of imports is reported once and cut")
+TEST_CASE("an import cycle is reported once and broken")
 {
     Loading loading;
     loading.files.add("a.jan", "import b\n");
@@ -153,7 +153,7 @@ TEST_CASE("modules that C++ could not tell apart are refused")
     CHECK(loading.codes() == Codes{diagnostics::Code::S0008});
 }
 
-TEST_CASE("named files that are missing, folders or no Janus are said to be")
+TEST_CASE("inputs that are missing, folders or not Janus files are reported")
 {
     Loading loading;
     loading.files.add("folder.jan/x", "");

@@ -4,7 +4,7 @@
 
 using janus::driver::side_by_side;
 
-TEST_CASE("each line of C++ stands beside the line it came from")
+TEST_CASE("each line of C++ is shown beside its source line")
 {
     std::string const source = "func main() do\n"
                                "    // why\n"

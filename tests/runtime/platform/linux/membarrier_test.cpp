@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 // Registering once there are threads took 10 to 20 ms, for which the worker was locked out.
-TEST_CASE("the barrier for taking a worker over needs no registering any more", "[scheduler]")
+TEST_CASE("the process is already registered for the membarrier of worker takeover", "[scheduler]")
 {
     long const offered = ::syscall(SYS_membarrier, MEMBARRIER_CMD_QUERY, 0, 0);
     if (offered > 0 && (offered & MEMBARRIER_CMD_PRIVATE_EXPEDITED) != 0) {
