@@ -64,7 +64,7 @@ function print_table(    i, j, name, own, other) {
         }
         printf "\n"
     }
-    print "ns per message, medians; a peer's better of one and two threads; ratio: its time over ours"
+    print "median ns per message; peers show their best of 1 and 2 threads; ratio = peer / Janus"
 }
 
 function print_json(    i, j, name, text) {

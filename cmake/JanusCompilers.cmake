@@ -11,7 +11,7 @@ function(janus_compiler_problem result)
     string(CONCAT problem
       "Janus needs g++ ${oldest_GNU} or clang ${oldest_Clang}, or newer ones; this project is "
       "compiled by ${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION} "
-      "(${CMAKE_CXX_COMPILER}). Configure anew, in an empty build folder, with another one: "
+      "(${CMAKE_CXX_COMPILER}). Configure an empty build folder with a newer compiler: "
       "-DCMAKE_CXX_COMPILER=g++")
   endif()
   set(${result} "${problem}" PARENT_SCOPE)

@@ -11,7 +11,7 @@ macro(janus_require name)
       "  apt-get install ${required_apt}\n"
       "  dnf install ${required_dnf}\n"
       "  pacman -S ${required_pacman}\n"
-      "or say where it is with -D${name}_ROOT=FOLDER.")
+      "or pass its location with -D${name}_ROOT=FOLDER.")
   endif()
 endmacro()
 

@@ -9,7 +9,7 @@ option(JANUS_POSIX_FALLBACK "Use the portable platform layer even on Linux" OFF)
 option(JANUS_WERROR "Treat warnings as errors" OFF)
 option(JANUS_PRECOMPILE "Precompile the library headers our sources share; builds faster" OFF)
 set(JANUS_SANITIZE "" CACHE STRING "Sanitizers to build with, such as address,undefined or thread")
-option(JANUS_SANITIZE_TRANSPILER "Sanitizers look at janusc too, which makes it slow" ON)
+option(JANUS_SANITIZE_TRANSPILER "Build janusc with the sanitizers too, which makes it slow" ON)
 
 if(PROJECT_IS_TOP_LEVEL)
   set(CMAKE_EXPORT_COMPILE_COMMANDS ON)

@@ -29,7 +29,7 @@ command_sim() {
     local preset=clang seeds=1000 arguments=()
     ! choose_build "${1:-}" || shift
     [[ "${1:-}" == supervision || "${1:-}" == cluster ]] ||
-        fail "sim: what? There are: supervision, cluster (see ./dev --help)" 2
+        fail "sim: expected 'supervision' or 'cluster' (see ./dev --help)" 2
     local target="sim_$1"
     shift
     while (($# > 0)); do

@@ -69,7 +69,7 @@ explain_boost_conflict() {
     [[ -n "$rivals" ]] || return 0
     say "libboost1.81-dev conflicts with these installed packages: $(echo $rivals)"
     say "Remove them (apt-get remove $(echo $rivals)), or keep them, unpack Boost 1.81 or later"
-    say "elsewhere and say where, every time: ./dev -DBoost_ROOT=/path/to/boost COMMAND"
+    say "elsewhere and pass its path every time: ./dev -DBoost_ROOT=/path/to/boost COMMAND"
     say "(or once for this shell: export Boost_ROOT=/path/to/boost)"
 }
 
@@ -104,11 +104,11 @@ set_up() {
     if ((EUID != 0)) && ! command -v sudo >/dev/null; then
         say "these packages are missing: ${missing[*]}"
         require_package_lists "${missing[@]}"
-        say "Neither root nor sudo is at hand. Install them as root with:"
+        say "You are not root, and sudo is not installed. Install them as root with:"
         fail "${apt[*]} ${missing[*]}" 2
     fi
     quietly "$root/build/apt-update.log" as_root apt-get update ||
-        say "apt-get update failed; trying with the package lists at hand"
+        say "apt-get update failed; trying with the existing package lists"
     # Only now does apt know which of the alternatives it offers.
     mapfile -t missing < <(missing_packages)
     require_package_lists "${missing[@]}"
@@ -117,7 +117,7 @@ set_up() {
     if ! quietly "$root/build/apt-install.log" as_root env DEBIAN_FRONTEND=noninteractive \
         "${apt[@]}"; then
         [[ "${missing[*]}" != *libboost* ]] || explain_boost_conflict
-        say "The packages could not be installed. As root, this is the line to run:"
+        say "The packages could not be installed. Run this command as root:"
         fail "${apt[*]}" 2
     fi
 }

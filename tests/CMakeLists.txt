@@ -3,9 +3,9 @@
 
 set(JANUS_TEST_FOLDERS "" CACHE STRING "The folders of tests to build; empty for all")
 set(JANUS_TEST_SPEC "*" CACHE STRING "Which test cases in C++ to run, in the syntax of Catch2")
-set(JANUS_TEST_PREFIX "" CACHE STRING "What the names of the tests begin with")
+set(JANUS_TEST_PREFIX "" CACHE STRING "A prefix for the names of all tests")
 set(JANUS_TEST_OPTIMISED "" CACHE STRING "A regular expression for test programs to optimise")
-option(JANUS_TEST_ALL "Also the slow tests" OFF)
+option(JANUS_TEST_ALL "Include the slow tests" OFF)
 
 # Optimising a test takes longer than it will ever run. The libraries and the examples are built as
 # the build type says.

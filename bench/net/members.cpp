@@ -129,12 +129,12 @@ int main(int argc, char** argv)
     std::int64_t count = 1'000, window = 0, rate = 0, seconds = 2;
     bool has_deaf = false;
     CLI::App app;
-    janus::detail::add_number(app, "port", port, "of the server")->required();
-    janus::detail::add_number(app, "--members", count, "who read");
-    app.add_flag("--deaf", has_deaf, "one more never reads");
-    janus::detail::add_number(app, "--window", window, "messages under way");
-    janus::detail::add_number(app, "--rate", rate, "or else deliveries a second");
-    janus::detail::add_number(app, "--seconds", seconds, "how long");
+    janus::detail::add_number(app, "port", port, "port of the server")->required();
+    janus::detail::add_number(app, "--members", count, "number of members that read");
+    app.add_flag("--deaf", has_deaf, "add a member that never reads");
+    janus::detail::add_number(app, "--window", window, "number of messages in flight");
+    janus::detail::add_number(app, "--rate", rate, "deliveries per second, without --window");
+    janus::detail::add_number(app, "--seconds", seconds, "duration of the run");
     CLI11_PARSE(app, argc, argv);
 
     if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {

@@ -38,18 +38,18 @@ on() { # NODE WORD...
 
 echo "One program, started three times. The nodes find each other through one SQLite file."
 start a && start b && start c
-tell "A cart is a grain. It exists once, on some node, and answers to all of them."
+tell "A cart is a grain. It lives on exactly one node, and every node can call it."
 on a add ann apples && on b add ann pears && on c add bob bread && on a add eve eggs
-tell "Grains move while they are in use. Here are the (nodes) with their [carts]:"
+tell "Grains can migrate while in use. Here are the (nodes) with their [carts]:"
 on a move ann b && on a move bob c && on a move eve a && on c show
-tell "Now node b dies without a word, and ann's cart with it."
+tell "Now we kill node b, which hosts ann's cart."
 echo "    \$ kill -9 ${process[b]}"
 killed=${EPOCHREALTIME/[.,]/}
 { kill -9 "${process[b]}" && wait "${process[b]}"; } 2>/dev/null || true
 on a show
-echo "It was back after $(((${EPOCHREALTIME/[.,]/} - killed) / 1000)) ms, with all that was in it."
-tell "A node that is told to end hands its grains over first, and no call fails."
+echo "It was back after $(((${EPOCHREALTIME/[.,]/} - killed) / 1000)) ms, with all of its items."
+tell "A node that is asked to stop first migrates its grains, so no call fails."
 echo "    \$ kill ${process[c]}"
 kill "${process[c]}" && wait "${process[c]}"
 on a show
-tell "The program is examples/shop/main.jan. From here to many machines: docs/guides/cluster.md."
+tell "The program is examples/shop/main.jan. For many machines, see docs/guides/cluster.md."

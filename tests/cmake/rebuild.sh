@@ -74,7 +74,7 @@ expect "errors that name their place" 1 "$(grep -o "$place" "$folder/log" | sort
 cmp "$build/base/base_janus/numbers.jan.cpp" "$folder/numbers.jan.cpp"
 settle
 cp "$folder/numbers.jan" "$numbers"
-counts "syntax error mended" 4 0
+counts "syntax error fixed" 4 0
 
 cat >"$sources/base/extra.jan" <<'TEXT'
 pub func extra() -> i64 do

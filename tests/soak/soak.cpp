@@ -316,7 +316,7 @@ int run(std::int64_t seconds, std::uint64_t first_seed)
         ::alarm(max_round_seconds);
         std::int64_t const action_count = run_round(seed);
         Tally const& all = tally();
-        std::cout << action_count << " troubles, in all " << all.handled << " messages, "
+        std::cout << action_count << " random actions; totals: " << all.handled << " messages, "
                   << all.asks_answered << " asks answered, " << all.asks_failed << " failed, "
                   << all.ends_told << " ends told, " << resident_kilobytes() / 1'024 << " MiB"
                   << std::endl;
@@ -330,9 +330,10 @@ int main(int argc, char** argv)
 {
     std::int64_t seconds = 20;
     std::uint64_t seed = 1;
-    CLI::App app{"Random trouble on real threads", "soak"};
-    janus::detail::add_number(app, "--seconds", seconds, "how long; a round takes at least two");
-    janus::detail::add_number(app, "--seed", seed, "of the first round");
+    CLI::App app{"Stresses actors with random actions on real threads", "soak"};
+    janus::detail::add_number(app, "--seconds", seconds,
+                              "total duration; a round takes at least two seconds");
+    janus::detail::add_number(app, "--seed", seed, "seed of the first round");
     CLI11_PARSE(app, argc, argv);
     try {
         return soak::run(seconds, seed);

@@ -22,7 +22,7 @@ file(GLOB texts CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.stderr")
 foreach(text IN LISTS texts)
   string(REGEX REPLACE "\\.stderr$" "" case "${text}")
   if(NOT EXISTS "${case}.jan" AND NOT EXISTS "${case}/main.jan")
-    message(FATAL_ERROR "${text} belongs to no case")
+    message(FATAL_ERROR "${text} has no matching test case")
   endif()
 endforeach()
 

@@ -123,7 +123,7 @@ TEST_CASE("after a lossy failover, writes based on the lost state are refused", 
     janus::CommitResult const refused = commit(*store, write_of(account, 2, 1, "next"));
     CHECK(refused.status == StoreStatus::conflict);
     CHECK_THAT(refused.failure.text, ContainsSubstring("has lost writes"));
-    CHECK(commit(*store, write_of(account, 1, 1, "anew")).status == StoreStatus::done);
+    CHECK(commit(*store, write_of(account, 1, 1, "redo")).status == StoreStatus::done);
 }
 
 TEST_CASE("a row that the server refuses fails alone", "[store]")
