@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 
-# The version is written down in one place, the public header.
+# The version is defined only in the public header, and is read from there.
 set(version_header "${CMAKE_CURRENT_SOURCE_DIR}/runtime-lib/include/janus/version.hpp")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${version_header}")
 file(STRINGS "${version_header}" version_line REGEX "^inline .* version = ")
@@ -23,8 +23,8 @@ include(JanusFolders)
 include(JanusToolchain)
 include(JanusDependencies)
 
-# The build tree has the shape of the install tree (bin, lib), so that janusc finds its runtime the
-# same way in both.
+# The build tree has the same layout as the install tree (bin, lib), so that janusc finds its
+# runtime the same way in both.
 set(JANUS_BUILD_TREE "${CMAKE_CURRENT_BINARY_DIR}")
 get_property(multi_config GLOBAL PROPERTY GENERATOR_IS_MULTI_CONFIG)
 if(multi_config)

@@ -1,4 +1,4 @@
-# Each source here is one program, bench_<name>; `./dev bench` builds and runs all of them.
+# Each source here becomes a program bench_<name>. `./dev bench --micro` runs all of them.
 
 find_package(benchmark 1.7 CONFIG REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
@@ -26,7 +26,7 @@ add_executable(net_server)
 set_target_properties(net_server PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 janus_add_sources(net_server MODULE_ROOT net SOURCES net/server.jan)
 
-# Its clients, and the least that a server can do.
+# The load generator of net.sh, and a minimal server that shows the cost of the kernel alone.
 foreach(name members bare_server)
   add_executable(net_${name} net/${name}.cpp)
   janus_own_target(net_${name})

@@ -1,16 +1,16 @@
 # cmake -DTEMPLATES=<folder> -DHEADER=<layer/file.hpp> -DOUTPUT=<file.cpp> \
 #   -P EmbedTemplates.cmake
 #
-# Turns the files of a folder into string literals, so that janusc needs no data files and may be
-# moved. The functions it writes are declared in HEADER, in the namespace of its layer.
+# Turns the files of a folder into string literals, so that janusc needs no data files and is
+# relocatable. HEADER declares the generated functions, in the namespace of its layer.
 
 cmake_minimum_required(VERSION 3.25)
 
 # The standard promises 65,536 characters per literal; we stay far below that for other tools.
 set(piece_length_max 8192)
 
-# Sets `result` to adjacent raw string literals that spell `text`. Pieces end at a line end, so that
-# no piece cuts a multi-byte character in two.
+# Sets `result` to adjacent raw string literals that together contain `text`. Each literal ends at a
+# line break, so that no multi-byte character is split.
 function(spell_text result text)
   set(literals "")
   string(LENGTH "${text}" left)

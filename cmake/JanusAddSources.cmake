@@ -1,19 +1,19 @@
 # janus_add_sources(<target> SOURCES a.jan ... [MODULE_ROOT dir] [OPTIONS ...] [PROGRAM] [NO_MAIN]
 #                   [RELATIVE_PATHS])
 #
-# Compiles Janus sources into a target. docs/guides/cmake.md explains the use; here is why it is built as
-# it is:
+# Compiles Janus sources into a target. docs/guides/cmake.md explains how to use it. The design has
+# these reasons:
 #
-# * The rule's output is a stamp. janusc leaves an unchanged .hpp or .cpp alone, so nothing is
-#   recompiled after an edit that does not change it; the stamp keeps the rule itself up to date.
-# * janusc lists every file it read in a depfile: an imported module is a dependency from then on.
+# * The output of each rule is a stamp file. janusc does not rewrite an unchanged .hpp or .cpp,
+#   which avoids needless recompilation, so only the stamp can show that the rule is up to date.
+# * janusc lists every file that it read in a depfile, so imported modules become dependencies.
 # * DEPENDS names janus::janusc because COMMAND alone would not re-run the rule for a new janusc.
 # * Each target has its own output folder and its own generate target, so that no two rules ever
-#   write one file.
+#   write the same file.
 
 include_guard(GLOBAL)
 
-# A function uses the policies that hold where it is defined. This one allows CODEGEN.
+# A function uses the policies that are set where it is defined. This policy allows CODEGEN.
 if(POLICY CMP0171)
   cmake_policy(SET CMP0171 NEW)
 endif()
@@ -28,22 +28,24 @@ function(janus_source_path result source module_root)
   set(${result} "${path}" PARENT_SCOPE)
 endfunction()
 
-# Formatters and linters leave generated code alone.
+# Writes configuration files that make clang-format and clang-tidy skip the generated code.
 function(janus_keep_tools_out out_dir)
   file(CONFIGURE OUTPUT "${out_dir}/.clang-format" CONTENT "DisableFormat: true\n" @ONLY)
   file(CONFIGURE OUTPUT "${out_dir}/.clang-tidy"
     CONTENT "Checks: '-*,misc-definitions-in-headers'\n" @ONLY)
 endfunction()
 
-# Janus has no `inline`, and its checks make a small function look large. So all of them get the
-# limit that g++ has for functions declared so.
+# Gives all functions in the given sources the size limit that g++ uses for `inline` functions.
+# Janus has no `inline`, and its runtime checks make a small function look large.
 function(janus_inline_small_functions)
   set_property(SOURCE ${ARGN} APPEND PROPERTY COMPILE_OPTIONS
     $<$<CXX_COMPILER_ID:GNU>:--param=max-inline-insns-auto=70>)
 endfunction()
 
-# Reading the runtime's headers is half of what a module costs. Called at the end of the directory,
-# when the target has its other sources, which stay as they are, and perhaps a header of its own.
+# Precompiles the runtime's headers for the generated sources, because parsing those headers takes
+# half of a module's compile time. The call is deferred to the end of the directory, when the
+# target's other sources are known and can be excluded. A target with its own precompiled header is
+# left alone.
 function(janus_precompile_for_generated target)
   get_target_property(own "${target}" PRECOMPILE_HEADERS)
   get_target_property(reused "${target}" PRECOMPILE_HEADERS_REUSE_FROM)
@@ -99,8 +101,8 @@ function(janus_add_sources target)
     set(codegen CODEGEN)
   endif()
 
-  # CMake's Makefiles only ever add to what a depfile told them. An import that is gone would run
-  # the rule in every build; without this file they read the depfiles anew.
+  # CMake's Makefile generator never forgets a dependency from a depfile, so a deleted import would
+  # re-run the rule in every build. Removing this file makes CMake read the depfiles again.
   set(forget "")
   if(CMAKE_GENERATOR MATCHES "Makefiles")
     set(forget COMMAND ${CMAKE_COMMAND} -E rm -f "${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/\
@@ -149,25 +151,25 @@ ${target}_janus_generate.dir/compiler_depend.internal")
     ${scope} FILE_SET janus_headers TYPE HEADERS BASE_DIRS "${out_dir}" FILES ${headers})
   target_include_directories("${target}" ${scope} "$<BUILD_INTERFACE:${arg_MODULE_ROOT}>")
   target_link_libraries("${target}" ${scope} janus::runtime)
-  # SKIP_LINTING is known from CMake 3.27 on and ignored before.
+  # CMake ignores SKIP_LINTING before version 3.27.
   set_source_files_properties(${units} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_LINTING ON)
   # An actor need not use its parameters.
   set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
     $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-private-field>)
   janus_inline_small_functions(${units})
   if(arg_RELATIVE_PATHS)
-    # The compiler calls both folders `.`, the debugger's own; where one is in the other, the last
-    # that fits counts.
+    # Map both folders to `.`, the debugger's working directory. If one folder contains the other,
+    # the inner one must come last, because the compiler uses the last mapping that matches.
     string(COMPARE GREATER "${arg_MODULE_ROOT}" "${CMAKE_BINARY_DIR}" root_is_last)
     set(maps "-ffile-prefix-map=${arg_MODULE_ROOT}=." "-ffile-prefix-map=${CMAKE_BINARY_DIR}=.")
     if(root_is_last)
       list(REVERSE maps)
     endif()
     set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS ${maps})
-  else() # a precompiled header would tell where it lies
+  else() # Only here, because a precompiled header would embed its absolute path.
     cmake_language(EVAL CODE
       "cmake_language(DEFER CALL janus_precompile_for_generated [[${target}]])")
-    # g++ 12 forgets the pragmas of a precompiled header, see janus/values/variant.hpp.
+    # g++ 12 ignores the pragmas of a precompiled header; see janus/values/variant.hpp.
     set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
       $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
   endif()
@@ -175,7 +177,8 @@ ${target}_janus_generate.dir/compiler_depend.internal")
   source_group("Janus generated" FILES ${headers} ${units} ${stamps})
 
   add_custom_target("${target}_janus_generate" DEPENDS ${stamps})
-  add_dependencies("${target}" "${target}_janus_generate") # never run by two rules at once (Make)
+  # Without this dependency, Make could run a rule for both targets at once.
+  add_dependencies("${target}" "${target}_janus_generate")
   if(NOT TARGET janus_generate)
     add_custom_target(janus_generate) # `cmake --build . -t janus_generate` before opening clangd
   endif()

@@ -1,10 +1,11 @@
-# Which C++ compilers take Janus's headers. Older ones fail deep inside of them.
+# Checks the version of the C++ compiler, because older ones fail with obscure errors in our
+# headers.
 
-# Sets `result` to what is wrong with the compiler of this project; empty: nothing. A compiler that
-# is neither g++ nor clang may try.
+# Sets `result` to an error message if this project's compiler is too old, and otherwise to an empty
+# string. Compilers other than g++ and clang are always accepted.
 function(janus_compiler_problem result)
   set(oldest_GNU 12)
-  set(oldest_Clang 16) # 15 takes a panic to be in our headers
+  set(oldest_Clang 16) # clang 15 reports the location of a panic as being in our headers.
   set(oldest "${oldest_${CMAKE_CXX_COMPILER_ID}}")
   set(problem "")
   if(oldest AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS oldest)

@@ -38,8 +38,8 @@ if(pegtl_VERSION VERSION_LESS 3.2)
   message(FATAL_ERROR "Janus needs PEGTL 3.2 or later, but found ${pegtl_VERSION} in ${pegtl_DIR}")
 endif()
 
-# gcc brings a library that finds the places of a backtrace; every compiler links it, but only gcc
-# finds its header. Without it a backtrace shows names only.
+# gcc ships libbacktrace, which finds the source locations of a backtrace. Every compiler can link
+# the library, but only gcc finds its header. Without it, a backtrace shows only function names.
 if(NOT CMAKE_CROSSCOMPILING)
   find_program(JANUS_GCC NAMES g++)
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -51,7 +51,7 @@ if(JANUS_GCC)
   execute_process(COMMAND "${JANUS_GCC}" -print-file-name=libbacktrace.a
     OUTPUT_VARIABLE gcc_backtrace OUTPUT_STRIP_TRAILING_WHITESPACE)
   if(EXISTS "${gcc_include}/backtrace.h" AND EXISTS "${gcc_backtrace}")
-    # Alone: the other headers beside it are for gcc.
+    # Copy only this header, because the others in its folder work only with gcc.
     set(JANUS_BACKTRACE_INCLUDE "${CMAKE_BINARY_DIR}/backtrace")
     configure_file("${gcc_include}/backtrace.h" "${JANUS_BACKTRACE_INCLUDE}/backtrace.h" COPYONLY)
     set(JANUS_BACKTRACE_LIBRARY backtrace)

@@ -1,6 +1,6 @@
-# One folder, one set of sources: every .cpp below it belongs to the target. CONFIGURE_DEPENDS makes
-# the build look again, so that adding a file needs no edit here (and two people adding files do not
-# meet in a CMakeLists.txt).
+# Helpers for targets that consist of every .cpp file below a folder. CONFIGURE_DEPENDS repeats the
+# search in each build, so that adding a file needs no edit in a CMakeLists.txt and causes no merge
+# conflict there.
 
 function(janus_folder_sources result folder)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${folder}/*.cpp")
@@ -12,7 +12,7 @@ function(janus_folder_headers result folder)
   set(${result} "${headers}" PARENT_SCOPE)
 endfunction()
 
-# Removes from a list of sources the implementation of the platform layer that is not wanted.
+# Removes the unused implementation of the platform layer from a list of sources.
 function(janus_choose_platform list)
   set(unwanted linux)
   if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND NOT JANUS_POSIX_FALLBACK)
@@ -22,32 +22,32 @@ function(janus_choose_platform list)
   set(${list} "${${list}}" PARENT_SCOPE)
 endfunction()
 
-# What all of our own targets share.
+# Applies the settings that all of our own targets share.
 function(janus_own_target target)
   target_compile_features(${target} PUBLIC cxx_std_20)
   set_target_properties(${target} PROPERTIES CXX_EXTENSIONS OFF)
   janus_set_warnings(${target})
 endfunction()
 
-# The standard headers and those named: only what nearly all sources read anyway, and none that
-# brings a name which ours could be taken for (<filesystem> has std::quoted). A build without
-# JANUS_PRECOMPILE shows whether every file includes what it needs.
+# Precompiles common standard headers and the given ones. List only headers that nearly all sources
+# include anyway, and none that declares a name which could clash with ours (<filesystem> has
+# std::quoted). A build without JANUS_PRECOMPILE shows whether every file includes what it needs.
 function(janus_precompile target)
   if(JANUS_PRECOMPILE)
     target_precompile_headers(${target} PRIVATE ${ARGN}
       <algorithm> <array> <charconv> <cstdint> <deque> <functional> <map> <memory>
       <optional> <set> <span> <string> <string_view> <unordered_map> <unordered_set> <utility>
       <variant> <vector>)
-    # Else clang refuses the one that ccache has kept, once a header was touched.
+    # Without this option, clang rejects a precompiled header from ccache after a header is touched.
     target_compile_options(${target} PRIVATE
       "$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
   endif()
 endfunction()
 
-# Compiles the files of each folder together, a few in one go: most of the time goes into reading
-# headers. Names in unnamed namespaces therefore have to differ within a folder. g++ takes such
-# files for headers, in which types of unnamed namespaces would be a fault; clang complains of names
-# in them that hide each other.
+# Compiles the files of each folder in unity batches, because most of the time goes into parsing
+# headers. Names in unnamed namespaces must therefore be unique within a folder. Two warnings are
+# disabled: g++ treats the included files as headers and objects to types from unnamed namespaces,
+# and clang reports names from different files as shadowing each other.
 function(janus_compile_together target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
   target_compile_options(${target} PRIVATE
@@ -67,9 +67,10 @@ function(janus_compile_together target)
   endforeach()
 endfunction()
 
-# Compiles all sources below the given folders as one file. It follows janus_compile_together(), and
-# names in unnamed namespaces have to differ throughout these folders. Each file instantiates the
-# same containers again, so a few large files take less than half the time of one for each folder.
+# Compiles all sources below the given folders as one translation unit. Call it after
+# janus_compile_together(). Names in unnamed namespaces must be unique across these folders. Each
+# unit instantiates the same containers again, so a few large units take less than half the time of
+# one unit per folder.
 function(janus_compile_as_one group)
   foreach(folder IN LISTS ARGN)
     janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}/${folder}")

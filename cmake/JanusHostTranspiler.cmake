@@ -1,5 +1,5 @@
-# Provides janus::janusc where it cannot be the one just built or installed: the user names one, or
-# the build is for another machine and janusc has to run on this one. Does nothing otherwise.
+# Provides janus::janusc if the user names an executable, or if this is a cross build, which needs a
+# janusc that runs on the build machine. Otherwise, this file does nothing.
 
 set(JANUS_JANUSC_EXECUTABLE "" CACHE FILEPATH "janusc to use instead of the package's own")
 mark_as_advanced(JANUS_JANUSC_EXECUTABLE)

@@ -1,5 +1,5 @@
-# What `cmake --install` puts where. Transpiler and Runtime are separate components with separate
-# export sets, because a cross build takes them from two installations.
+# The install rules. Transpiler and Runtime are separate components with separate export sets,
+# because a cross build takes them from two installations.
 
 if(NOT JANUS_INSTALL)
   return()
@@ -41,7 +41,8 @@ if(TARGET janus_runtime)
     DESTINATION "${CMAKE_INSTALL_LIBDIR}/janus" RENAME toolchain.txt COMPONENT Runtime)
 endif()
 
-# A precompiled header is good only where it was made: a package calls this when it is installed.
+# A precompiled header is valid only where it was built, so it is created during installation.
+# Packages skip this step and run the same command from their postinst script.
 if(TARGET janus_precompiled)
   install(CODE "
     set(janusc \"\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_BINDIR}/janusc\")

@@ -1,5 +1,5 @@
-# What the person who configures may choose. A project that embeds Janus gets the compiler and the
-# runtime only.
+# The configuration options. By default, a project that embeds Janus builds only the compiler and
+# the runtime.
 
 option(JANUS_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(JANUS_BUILD_EXAMPLES "Build the example programs" ${PROJECT_IS_TOP_LEVEL})
@@ -16,11 +16,11 @@ if(PROJECT_IS_TOP_LEVEL)
   if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
     set(CMAKE_BUILD_TYPE Release CACHE STRING "Debug or Release" FORCE)
   endif()
-  # Used if present: a second configuration or a fresh clone then compiles in seconds.
+  # Use ccache if it is installed, so that a second configuration or a fresh clone builds quickly.
   find_program(JANUS_CCACHE ccache)
   mark_as_advanced(JANUS_CCACHE)
   if(JANUS_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-    # Without these two it does not serve what uses precompiled headers.
+    # Without these two settings, ccache does not cache files that use precompiled headers.
     set(CMAKE_CXX_COMPILER_LAUNCHER
       env CCACHE_SLOPPINESS=pch_defines,time_macros "${JANUS_CCACHE}")
   endif()

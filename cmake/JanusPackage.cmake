@@ -1,5 +1,5 @@
-# What CPack makes of the install rules: a Debian package and a relocatable archive. `./dev package`
-# runs it.
+# Configures CPack to make a Debian package and a relocatable archive from the install rules. `./dev
+# package` runs CPack.
 
 if(NOT PROJECT_IS_TOP_LEVEL OR NOT JANUS_INSTALL OR NOT TARGET janusc)
   return()
@@ -20,7 +20,8 @@ set(CPACK_PROJECT_CONFIG_FILE "${package_files}/PackagingEnvironment.cmake")
 
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
-# dpkg-shlibdeps finds what janusc needs to start. The others are needed to build a program.
+# dpkg-shlibdeps finds the libraries that janusc loads. Those listed here are needed to build
+# programs.
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "g++ (>= 4:12), libssl-dev, libsqlite3-dev, zlib1g-dev, \
 libboost${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}-dev | libboost-dev (>= 1.81)")

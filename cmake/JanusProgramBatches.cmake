@@ -1,8 +1,8 @@
-# Tests of programs that are compiled together: a program of its own costs some seconds, one of 60
-# in the same C++ file less than one.
+# Compiles test programs in batches. A program takes several seconds to compile by itself, but less
+# than one second when 60 programs share a C++ file.
 
-# _janus_add_program_batch(<label> <harness> <number> <program>...): one executable; its first
-# argument chooses.
+# _janus_add_program_batch(<label> <harness> <number> <program>...): builds one executable, whose
+# first argument selects the program to run.
 function(_janus_add_program_batch label harness number)
   set(target ${label}_${number})
   set(inclusions "")
@@ -29,8 +29,8 @@ function(_janus_add_program_batch label harness number)
   add_executable(${target} "${CMAKE_CURRENT_BINARY_DIR}/${target}.cpp")
   janus_own_target(${target})
   set_target_properties(${target} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
-  # g++ takes what is included for a header, whose lambdas other files would see. The second
-  # option is the one that janus_add_sources() sets for the included files.
+  # g++ treats the included files as headers, and warns that other files could see their lambdas.
+  # The second option is the one that janus_add_sources() sets for the included files.
   target_compile_options(${target} PRIVATE
     $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>
     $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-private-field>)
@@ -40,9 +40,10 @@ function(_janus_add_program_batch label harness number)
   set_source_files_properties(${units} PROPERTIES HEADER_FILE_ONLY ON)
 endfunction()
 
-# janus_add_program_batches(<label> [HARNESS <script>] <program>...): programs of one file with a
-# `main`, relative to the current folder. What each prints stands in its comments; the script of
-# tests/harness that compares is run_program.sh unless another is named.
+# janus_add_program_batches(<label> [HARNESS <script>] <program>...): adds a test for each program.
+# A program is a single file with a `main`, relative to the current folder, and its comments give
+# the expected output. HARNESS names the script in tests/harness that compares the output (default:
+# run_program.sh).
 function(janus_add_program_batches label)
   cmake_parse_arguments(PARSE_ARGV 1 batch "" HARNESS "")
   set(programs ${batch_UNPARSED_ARGUMENTS})

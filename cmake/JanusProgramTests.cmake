@@ -1,7 +1,7 @@
-# Tests that run Janus programs with `janusc run`; tests/harness/run_program.sh says what the
-# comments in a program mean.
+# Adds tests that run Janus programs with `janusc run`. tests/harness/run_program.sh explains the
+# expectation comments in a program.
 
-# What a program is built with: generated code must be free of warnings.
+# Programs are built with these flags, because generated code must be free of warnings.
 set(JANUS_PROGRAM_FLAGS "-Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror")
 # An actor need not use its parameters.
 string(APPEND JANUS_PROGRAM_FLAGS " -Wno-unused-private-field")

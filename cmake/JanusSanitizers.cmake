@@ -1,5 +1,5 @@
-# Sanitizers apply to everything in the build tree: a program that mixes code with and without
-# them reports faults that are none.
+# Sanitizers apply to everything in the build tree, because a program that mixes sanitized and
+# unsanitized code reports false positives.
 
 if(JANUS_SANITIZE)
   add_compile_options(-fsanitize=${JANUS_SANITIZE} -fno-omit-frame-pointer)
@@ -9,7 +9,8 @@ if(JANUS_SANITIZE)
   endif()
 endif()
 
-# The transpiler shares no code with the runtime, so it may do without; so do those that link it.
+# Builds a target, and all targets that link it, without sanitizers. This is safe for the
+# transpiler, because it shares no code with the runtime.
 function(janus_exempt_from_sanitizers target)
   if(JANUS_SANITIZE AND NOT JANUS_SANITIZE_TRANSPILER)
     target_compile_options(${target} PUBLIC -fno-sanitize=all)

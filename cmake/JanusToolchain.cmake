@@ -1,14 +1,14 @@
-# Writes lib/janus/toolchain.txt, from which `janusc run` knows how to build a program. One entry a
-# line, `key value`; a path that is not absolute is relative to the file's own folder. janusc finds
-# the file from its own place (JANUS_TOOLCHAIN_FILE), so a tree may be moved as a whole.
+# Writes lib/janus/toolchain.txt, which tells `janusc run` how to build a program. Each line is an
+# entry `key value`. A relative path is relative to the file's own folder. janusc finds the file
+# relative to its own executable (JANUS_TOOLCHAIN_FILE), so an installation can be moved.
 #
 #   compiler   the C++ compiler
-#   quick      another one that fits its library, for unoptimised builds, if it is still there
+#   quick      a faster, compatible compiler, used for unoptimised builds if it is installed
 #   format     `mach-o` for the linker of macOS; without this entry, the format is ELF
-#   include    a folder of the runtime's headers: a change in it builds programs anew
-#   system     a further folder of headers
-#   flag       for compiling and linking
-#   link       for linking, in order; the runtime is the first file
+#   include    a folder of the runtime's headers; programs are rebuilt when a header changes
+#   system     an additional folder of headers
+#   flag       a flag for compiling and linking
+#   link       an argument for the linker, in order; the runtime is the first file
 #   static     like `link`, but only for `janusc build --static`
 
 # clang keeps instantiated templates in a precompiled header, g++ does not (decision 72).
@@ -28,7 +28,7 @@ function(janus_static_dependencies result)
   set(${result} "${libraries}" PARENT_SCOPE)
 endfunction()
 
-# Writes one such file: `include` and `archive` say where the runtime is.
+# Writes one toolchain file. `include` and `archive` locate the runtime's headers and library.
 function(janus_write_toolchain path include archive)
   set(libraries ${ARGN})
   set(lines "compiler ${CMAKE_CXX_COMPILER}" "flag -std=c++20" "flag -pthread"
@@ -45,7 +45,7 @@ function(janus_write_toolchain path include archive)
     list(APPEND lines "quick ${JANUS_QUICK_COMPILER}")
   endif()
   list(APPEND lines "include ${include}" "link ${archive}")
-  # Compilers look into /usr/include anyway, and naming it breaks #include_next.
+  # Omit /usr/include, because compilers search it anyway and naming it breaks #include_next.
   set(boost "$<TARGET_PROPERTY:Boost::headers,INTERFACE_INCLUDE_DIRECTORIES>")
   set(boost "$<FILTER:${boost},EXCLUDE,^/usr/include$>")
   list(JOIN lines "\n" text)

@@ -1,4 +1,5 @@
-# `./dev test arm` and `./dev test macos`; docs/reference/platforms.md says what they show. Sourced by `dev`.
+# Implements `./dev test arm` and `./dev test macos`. docs/reference/platforms.md describes what
+# they cover. Sourced by `dev`.
 
 cross_folder="$root/build/cross"
 

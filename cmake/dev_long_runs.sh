@@ -1,5 +1,5 @@
-# The commands of `dev` that run something for long: `sim`, `soak`, `crash` and `oracle`. Sourced
-# by `dev`.
+# Implements the long-running commands of `dev`: `sim`, `soak`, `crash` and `oracle`. Sourced by
+# `dev`.
 
 # Sets `preset` to the build that $1 names, if it names one.
 choose_build() {
@@ -9,7 +9,7 @@ choose_build() {
     esac
 }
 
-# Seeds do not depend on each other: each processor takes its share.
+# Splits the seeds evenly between the cores, which is possible because seeds are independent.
 run_seeds() { # PROGRAM SEEDS
     local program="$1" seeds="$2" share first=1 status=0 id running=()
     share=$(((seeds + jobs - 1) / jobs))

@@ -37,7 +37,7 @@ choose_package() { # ALTERNATIVES INSTALLED
     echo "$1"
 }
 
-# Prints the packages that are missing. With a Boost of one's own, the system's is not wanted.
+# Prints the packages that are missing. The system's Boost is skipped if Boost_ROOT is set.
 missing_packages() {
     local package installed
     installed="$(installed_packages)"
@@ -51,7 +51,7 @@ missing_packages() {
     done
 }
 
-# On a system without apt, says what to install.
+# Prints the packages to install on a system without apt.
 print_package_list() {
     if command -v dnf >/dev/null; then
         say "Janus needs these packages: dnf install ${dnf_packages[*]}"
@@ -73,7 +73,7 @@ explain_boost_conflict() {
     say "(or once for this shell: export Boost_ROOT=/path/to/boost)"
 }
 
-# Asks nothing: with a terminal sudo may want a password, without one it must not.
+# Runs a command as root. sudo may ask for a password only on a terminal and outside CI.
 as_root() {
     if ((EUID == 0)); then
         "$@"
@@ -96,7 +96,7 @@ set_up() {
             print_package_list
             fail "CMake or Ninja is missing. Install the packages and run this command again." 2
         fi
-        return 0 # The configuration says which libraries it does not find.
+        return 0 # CMake reports any missing libraries later.
     fi
     local missing apt=(apt-get install --yes --no-remove --no-install-recommends)
     mapfile -t missing < <(missing_packages)

@@ -1,12 +1,12 @@
-# The example programs, built with the same janus_add_sources() their readers will use. A folder
-# with a CMakeLists.txt of its own says how it is built; any other with a main.jan is one program of
-# all its Janus files, named after the folder.
+# Builds the example programs with janus_add_sources(), as a user's project would. A folder with its
+# own CMakeLists.txt is built by that file. Any other folder with a main.jan becomes one program,
+# which consists of all its Janus files and is named after the folder.
 
 if(NOT TARGET janus::janusc OR NOT TARGET janus::runtime)
   return()
 endif()
 
-# Each is small, and built once.
+# Precompiled headers would not pay off, because each example is small and is built only once.
 set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
 
 file(GLOB folders CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}"

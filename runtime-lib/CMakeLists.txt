@@ -1,4 +1,4 @@
-# janus::runtime: what generated programs are made of.
+# janus::runtime, the library that generated programs link.
 
 janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}/src")
 janus_choose_platform(sources)
@@ -14,8 +14,8 @@ janus_own_target(janus_runtime)
 set_target_properties(janus_runtime PROPERTIES
   EXPORT_NAME runtime
   POSITION_INDEPENDENT_CODE ON)
-# What every message passes through is one unit, so that calls between these files cost nothing; g++
-# keeps them all the same in position independent code, unless told not to.
+# The files on the path of every message form one translation unit, so that calls between them can
+# be inlined. In position-independent code, g++ also needs -fno-semantic-interposition for that.
 janus_compile_together(janus_runtime ${sources})
 set(message_path actor/cancellation.cpp actor/interleaved.cpp actor/turn.cpp memory/memory_pool.cpp
   message/reply_slot.cpp message/backpressure.cpp message/call_chain.cpp message/delivery.cpp
@@ -23,8 +23,8 @@ set(message_path actor/cancellation.cpp actor/interleaved.cpp actor/turn.cpp mem
   scheduler/idle_worker.cpp scheduler/worker.cpp task/channel_queue.cpp task/selection.cpp)
 list(TRANSFORM message_path PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/src/")
 set_source_files_properties(${message_path} PROPERTIES UNITY_GROUP message_path)
-# Small objects let the linker leave out what a program does not use. A debug build gives that up
-# to be built sooner.
+# Small object files let the linker omit code that a program does not use. A debug build uses large
+# ones instead, because they compile faster.
 if(CMAKE_BUILD_TYPE STREQUAL "Debug")
   janus_compile_as_one(actors src/values src/codec src/seams src/observe src/memory src/scheduler
     src/message src/actor src/task)
@@ -32,7 +32,8 @@ if(CMAKE_BUILD_TYPE STREQUAL "Debug")
   janus_compile_as_one(sockets src/net src/http src/transport)
   janus_compile_as_one(cluster src/wire src/peer src/membership src/placement src/node src/sim)
 endif()
-# The scripts of gdb travel in the library, with the types they read.
+# The gdb scripts are embedded in the library, together with debug information for the types that
+# they read.
 set(debugger "${CMAKE_CURRENT_SOURCE_DIR}/src/message/debugger.cpp")
 set(gdb_scripts "${CMAKE_CURRENT_SOURCE_DIR}/gdb")
 set_source_files_properties("${debugger}" PROPERTIES
@@ -40,8 +41,8 @@ set_source_files_properties("${debugger}" PROPERTIES
   COMPILE_DEFINITIONS "JANUS_GDB_FOLDER=\"${gdb_scripts}\""
   COMPILE_OPTIONS "-g;$<IF:$<CXX_COMPILER_ID:GNU>,-femit-class-debug-always,-fstandalone-debug>"
   OBJECT_DEPENDS "${gdb_scripts}/printers.py;${gdb_scripts}/actors.py")
-# Thread-local variables are found without a call: the library is part of a program, not something
-# loaded late.
+# The initial-exec model accesses thread-local variables without a function call. It is safe because
+# the library is linked into the program and is never loaded with dlopen.
 target_compile_options(janus_runtime PRIVATE -ftls-model=initial-exec
   $<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>)
 # Fusing a multiplication with an addition would make results depend on the processor.
@@ -50,10 +51,10 @@ target_sources(janus_runtime PUBLIC
   FILE_SET HEADERS BASE_DIRS "${CMAKE_CURRENT_SOURCE_DIR}/include" FILES ${headers})
 target_include_directories(janus_runtime PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/src")
 
-# Header-only libraries that the sources alone use do not reach a consumer of the installed package.
+# Header-only libraries that only the sources use are not exported with the installed package.
 set(libraries OpenSSL::SSL OpenSSL::Crypto SQLite3::SQLite3 ZLIB::ZLIB)
 janus_contain_fmt(janus_runtime)
-# Only its header: libpq is loaded by the programs that use it.
+# Only the header of libpq is needed, because programs load the library at run time.
 target_include_directories(janus_runtime SYSTEM PRIVATE ${PostgreSQL_INCLUDE_DIRS})
 janus_contain_toml(janus_runtime "${CMAKE_CURRENT_SOURCE_DIR}/src/program/config_file.cpp")
 target_link_libraries(janus_runtime
@@ -66,7 +67,7 @@ if(JANUS_BACKTRACE_LIBRARY)
 endif()
 janus_write_toolchains(janus_runtime ${libraries})
 
-# janus-state: behind `janusc state` and `janusc schema diff`.
+# janus-state implements `janusc state` and `janusc schema diff`.
 janus_folder_sources(tool_sources "${CMAKE_CURRENT_SOURCE_DIR}/tool")
 add_executable(janus-state ${tool_sources})
 janus_own_target(janus-state)

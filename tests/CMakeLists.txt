@@ -1,5 +1,5 @@
-# Every test carries the label of its folder: `ctest -L unit`. A build for a part of the tests (the
-# presets address, gcc and thread) names the folders it wants in JANUS_TEST_FOLDERS.
+# Every test is labelled with its folder, as in `ctest -L unit`. A build that runs only some of the
+# tests (the presets address, gcc and thread) lists their folders in JANUS_TEST_FOLDERS.
 
 set(JANUS_TEST_FOLDERS "" CACHE STRING "The folders of tests to build; empty for all")
 set(JANUS_TEST_SPEC "*" CACHE STRING "Which test cases in C++ to run, in the syntax of Catch2")
@@ -7,8 +7,8 @@ set(JANUS_TEST_PREFIX "" CACHE STRING "A prefix for the names of all tests")
 set(JANUS_TEST_OPTIMISED "" CACHE STRING "A regular expression for test programs to optimise")
 option(JANUS_TEST_ALL "Include the slow tests" OFF)
 
-# Optimising a test takes longer than it will ever run. The libraries and the examples are built as
-# the build type says.
+# Tests are built with -O0, because optimising them takes longer than running them. The libraries
+# and the examples follow the build type.
 if(NOT JANUS_TEST_ALL)
   set(is_optimised "$<BOOL:$<FILTER:$<TARGET_PROPERTY:NAME>,INCLUDE,^(${JANUS_TEST_OPTIMISED})$>>")
   add_compile_options("$<$<NOT:${is_optimised}>:-O0>"
@@ -40,8 +40,8 @@ endif()
 target_include_directories(janus_test_main PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/harness")
 target_link_libraries(janus_test_main PUBLIC Catch2::Catch2)
 
-# janus_add_test_folder(<folder> <header> <library>...): one executable from all sources of
-# tests/<folder>, most of which read the header; each test case is a CTest test of its own.
+# janus_add_test_folder(<folder> <header> <library>...): builds one executable from all sources of
+# tests/<folder>, with <header> precompiled. Each test case becomes a separate CTest test.
 function(janus_add_test_folder folder header)
   janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}/${folder}")
   janus_choose_platform(sources)
@@ -81,7 +81,7 @@ if(TARGET runtime_tests)
   target_include_directories(runtime_tests PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")
 endif()
 
-# The other folders say themselves how they are built.
+# The other folders have their own CMakeLists.txt.
 foreach(folder IN LISTS folders)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})

@@ -1,6 +1,6 @@
-# The actor workloads, written in Janus; bench/suite.sh runs them beside their peers.
+# The actor workloads, written in Janus. bench/suite.sh compares them with other systems.
 
-set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON) # each is one file, built once
+set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON) # Each workload is one file that is built only once.
 
 file(GLOB workloads CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.jan")
 foreach(source IN LISTS workloads)
@@ -10,7 +10,7 @@ foreach(source IN LISTS workloads)
   set_target_properties(workload_${name} PROPERTIES OUTPUT_NAME "workloads/${name}")
 endforeach()
 
-# What they are compared with, and what measures them all.
+# The measuring tool, and the C++ implementations that the workloads are compared with.
 add_executable(workload_measure measure.cpp)
 set_target_properties(workload_measure PROPERTIES OUTPUT_NAME workloads/measure)
 janus_own_target(workload_measure)

@@ -1,4 +1,4 @@
-# A project of its own, so that ../classic.sh can build it with an older Janus as well.
+# This is a separate project, so that ../classic.sh can also build it with an older Janus.
 cmake_minimum_required(VERSION 3.25)
 project(Classic CXX)
 find_package(Janus REQUIRED)

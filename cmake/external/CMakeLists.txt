@@ -1,4 +1,4 @@
-# How libraries of others are compiled into both janusc and the runtime.
+# Compiles third-party libraries into both janusc and the runtime.
 
 # Lets a target include fmt without linking libfmt.
 function(janus_include_fmt target)

@@ -12,7 +12,7 @@ string(APPEND library_path ":${JANUS_CROSS_LIBRARIES}/lib/aarch64-linux-gnu")
 set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64 -cpu neoverse-n1 -L /usr/aarch64-linux-gnu
   -E "LD_LIBRARY_PATH=${library_path}")
 
-# The demonstration's test takes the program as one word.
+# The test of the demo takes the program as a single argument, so wrap qemu in a script.
 list(JOIN CMAKE_CROSSCOMPILING_EMULATOR "' '" emulator)
 file(CONFIGURE OUTPUT "${CMAKE_BINARY_DIR}/demo-in-qemu" @ONLY
   CONTENT "#!/bin/sh\nexec '@emulator@' '@CMAKE_BINARY_DIR@/bin/demo' \"$@\"\n")

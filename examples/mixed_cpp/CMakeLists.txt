@@ -1,9 +1,9 @@
-# A C++ program with one part in Janus. It is a project of its own:
+# A C++ program with one part in Janus. It can be built as a separate project:
 #
 #   cmake -S examples/mixed_cpp -B /tmp/mixed -DJanus_ROOT=<where Janus is installed>
 #   cmake --build /tmp/mixed && /tmp/mixed/mixed_cpp
 #
-# and is also built with the other examples, where Janus's own targets are at hand.
+# It is also built with the other examples, and then uses the targets of the Janus build tree.
 cmake_minimum_required(VERSION 3.25)
 project(MixedCpp LANGUAGES CXX)
 

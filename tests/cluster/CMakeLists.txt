@@ -1,5 +1,5 @@
-# Clusters of real processes, as those who run one see them. Simulated ones are in tests/runtime,
-# killed ones in tests/crash.
+# Tests clusters of real processes from an operator's point of view. Simulated clusters are tested
+# in tests/runtime, and killed processes in tests/crash.
 
 foreach(name upgrade joint_stop failover refusals pooler deployment examples)
   set(test "${JANUS_TEST_PREFIX}cluster/${name}")

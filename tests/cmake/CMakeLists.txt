@@ -30,7 +30,7 @@ janus_add_cmake_test("rebuild" rebuild.sh Ninja)
 janus_add_cmake_test("headers" headers.sh Ninja)
 janus_add_cmake_test("compilers" compilers.sh Ninja)
 janus_add_cmake_test("coverage" coverage.sh Ninja)
-# Nobody installs a build with sanitizers, and it is several times as large.
+# A sanitizer build is never packaged, and its package would be several times as large.
 if(NOT JANUS_SANITIZE)
   janus_add_cmake_test("package" package.sh Ninja "${PROJECT_BINARY_DIR}")
 endif()

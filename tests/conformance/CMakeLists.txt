@@ -1,13 +1,13 @@
-# Programs written from the language reference alone, in folders named after its sections. What a
-# program prints stands in its comments (tests/harness/run_program.sh says how).
+# These programs were written from the language reference alone, and their folders are named after
+# its sections. A program's comments give its expected output; see tests/harness/run_program.sh.
 #
-#   SECTION/NAME.jan        a program, compiled together with others
+#   SECTION/NAME.jan        a program that is compiled in a batch with others
 #   SECTION/NAME/main.jan   a program of several files, or of statements only; `janusc run` runs it
-#   SECTION/bad_NAME.jan    what `janusc check` must say stands in comments
-#                           (tests/harness/check_diagnostics.sh); likewise SECTION/bad_NAME/main.jan
+#   SECTION/bad_NAME.jan    an invalid program, whose comments give the expected diagnostics (see
+#                           tests/harness/check_diagnostics.sh); also SECTION/bad_NAME/main.jan
 #
-# `ctest -L conformance -R s3_4` runs one section. The folder `programs` holds whole programs, as
-# somebody would write them.
+# `ctest -L conformance -R s3_4` runs one section. The folder `programs` holds complete, realistic
+# programs.
 
 if(NOT TARGET janusc OR NOT TARGET janus_runtime)
   return()

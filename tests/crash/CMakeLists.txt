@@ -1,4 +1,4 @@
-# Real processes, killed under load: `./dev crash`. The tests contain short runs.
+# Kills real processes under load. These tests are short runs of `./dev crash`.
 
 add_executable(crash_ledgers)
 set_target_properties(crash_ledgers PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)

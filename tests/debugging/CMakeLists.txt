@@ -1,5 +1,4 @@
-# A session with the debugger. A sanitizer's memory is too much for a core file, so a build without
-# one runs it.
+# Tests a gdb session. Sanitizer builds skip it, because their core files would be too large.
 
 if(TARGET janusc AND TARGET janus_runtime AND NOT JANUS_SANITIZE)
   set(test "${JANUS_TEST_PREFIX}debugging/gdb")

@@ -1,4 +1,4 @@
-# The script `dev`.
+# Tests the script `dev`.
 
 add_test(NAME "dev: set-up and usage"
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/dev_test.sh" "${PROJECT_SOURCE_DIR}/dev"

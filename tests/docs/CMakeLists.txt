@@ -1,4 +1,4 @@
-# The Janus in the README and in the documentation compiles, and prints what stands there.
+# Checks that the Janus code in the README and the manual compiles and prints the output shown.
 
 if(NOT TARGET janusc OR NOT TARGET janus_runtime)
   return()

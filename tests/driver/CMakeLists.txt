@@ -1,4 +1,4 @@
-# janusc as its users call it: bad input, files written and not written, the build cache.
+# Tests janusc from the command line: invalid input, the files that it writes, and the build cache.
 
 if(NOT TARGET janusc)
   return()

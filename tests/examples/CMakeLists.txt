@@ -1,5 +1,5 @@
-# The example programs print what their comments say, and the demonstration keeps what it
-# acknowledged.
+# Checks that the examples print what their comments expect, and that the demo loses no acknowledged
+# write.
 
 if(NOT TARGET demo)
   return()

@@ -1,7 +1,7 @@
-# Any bytes at all: the parser, the compiler, the formatter and the codec of messages must come to
-# an end without a fault. Each source here with `fuzz` in its name is one target. In the preset
-# `fuzz` libFuzzer drives them; elsewhere `replay.cpp` feeds them the programs of tests/, whole and
-# cut off, and what was once found (tests/fuzz/found).
+# The parser, the compiler, the formatter and the message codec must terminate without crashing on
+# any input. Each source with `fuzz` in its name is one target. In the preset `fuzz`, libFuzzer
+# drives the targets. In other builds, replay.cpp feeds them the programs of tests/, whole and
+# truncated, and the inputs that once failed (tests/fuzz/found).
 #
 #   cmake --preset fuzz && cmake --build --preset fuzz
 #   bash tests/fuzz/fuzz.sh build/fuzz/bin/fuzz_check 600      ten minutes of one target
@@ -33,7 +33,8 @@ if(TARGET janus_runtime)
   target_sources(fuzz_wire PRIVATE ../runtime/wire/sample_messages.cpp)
   target_include_directories(fuzz_wire PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")
 endif()
-# Janus programs are no corpus for these; tests/runtime and tests/net have their short forms.
+# These targets are not replayed, because Janus programs are not a useful corpus for them.
+# tests/runtime and tests/net contain shorter versions.
 if(TARGET janus_runtime AND JANUS_SANITIZE MATCHES "fuzzer")
   janus_add_fuzz_target(sockets janus_runtime)
   target_include_directories(fuzz_sockets PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")

@@ -1,6 +1,6 @@
-# Sockets and HTTP: our own clients in the simulator and on the real network, then those of others
-# (Node, ws, Python, curl, wrk, ab, Chromium, nginx, HAProxy, promtool). Without these their tests
-# say "skipped".
+# Tests sockets and HTTP with our own clients, in the simulator and on the real network, and with
+# third-party tools (Node, ws, Python, curl, wrk, ab, Chromium, nginx, HAProxy, promtool). A test is
+# skipped if its tools are not installed.
 
 set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
 add_executable(net_site)

@@ -1,7 +1,7 @@
-# Janus programs that are built, run and compared with the comments in them. Those of one file are
-# compiled together; statements_only.jan, programs that import files and folders go through
-# `janusc run`, which keeps what it built in the build tree. A folder with a main.jan is one program
-# of several files.
+# Builds and runs Janus programs, and compares their output with their comments. Single-file
+# programs are compiled in batches. statements_only.jan, programs that import files, and folders go
+# through `janusc run`, whose cache is in the build tree. A folder with a main.jan is one program of
+# several files.
 
 if(NOT TARGET janusc OR NOT TARGET janus_runtime)
   return()

@@ -1,5 +1,6 @@
-# Questions an expert of OTP would ask about supervision. The answers were written down from the
-# documentation before the programs first ran; then both were made to agree.
+# Each scenario answers a question that an OTP expert would ask about supervision. The expected
+# outputs were derived from the documentation before the programs first ran, and differences were
+# then resolved.
 
 if(TARGET janusc AND TARGET janus_runtime)
   set(folder "${CMAKE_CURRENT_SOURCE_DIR}")

@@ -1,5 +1,5 @@
-# The six programs of the Janus page, exactly as printed (NAME.jan), beside the names they leave
-# open (NAME_names.jan) and a main that uses them (NAME_main.jan).
+# Tests the six programs of the original Janus page, exactly as printed there (NAME.jan).
+# NAME_names.jan defines the names that a program leaves undefined, and NAME_main.jan runs it.
 
 file(GLOB mains CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*_main.jan")
 foreach(main IN LISTS mains)
@@ -9,7 +9,7 @@ foreach(main IN LISTS mains)
   janus_add_program_test("seed/${name}" seed ${files})
   add_test(NAME "${JANUS_TEST_PREFIX}seed/${name} is checked" COMMAND janus::janusc check ${files})
   set_tests_properties("${JANUS_TEST_PREFIX}seed/${name} is checked" PROPERTIES LABELS seed)
-  # The page itself, if it lies beside the repository: ours must be what it prints.
+  # If the original programs are next to the repository, check that our copies match them.
   set(original "${PROJECT_SOURCE_DIR}/../shared/seed/${name}.jan")
   if(EXISTS "${original}")
     add_test(NAME "${JANUS_TEST_PREFIX}seed/${name} is verbatim"

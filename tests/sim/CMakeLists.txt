@@ -1,4 +1,4 @@
-# Long runs that tests/runtime contains a short form of; `./dev sim` and `./dev soak` start them.
+# Builds the long simulations that `./dev sim` runs. tests/runtime contains short versions.
 
 find_package(CLI11 CONFIG REQUIRED)
 janus_folder_sources(model_sources "${PROJECT_SOURCE_DIR}/tests/runtime/supervision/model")
@@ -9,7 +9,7 @@ add_executable(sim_cluster cluster.cpp ../runtime/cluster/workload.cpp
   ../runtime/wire/sample_messages.cpp)
 foreach(program sim_supervision sim_cluster)
   janus_own_target(${program})
-  # As for the library, whose inner headers they read.
+  # These programs include the library's private headers, so they use similar options.
   target_compile_options(${program} PRIVATE $<$<CONFIG:Release>:-O2>
     $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
   if(NOT JANUS_TEST_ALL)

@@ -1,4 +1,4 @@
-# Random trouble on real threads: `./dev soak`. The tests contain a short run.
+# Stresses actors with random actions on real threads. The test is a short run of `./dev soak`.
 
 find_package(CLI11 CONFIG REQUIRED)
 add_executable(soak soak.cpp deadlines.cpp hands.cpp preemptor.cpp)

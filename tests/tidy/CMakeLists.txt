@@ -1,4 +1,4 @@
-# The house rules as tests; tidy.sh says which.
+# Checks the project's coding rules, which tidy.sh describes.
 
 set(tidy "${CMAKE_CURRENT_SOURCE_DIR}/tidy.sh")
 foreach(check lengths function_lengths names layers architecture libraries seams platform alignment

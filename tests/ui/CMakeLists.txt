@@ -1,5 +1,6 @@
-# What janusc says about faulty sources: one fault a file, or a folder for a fault that needs
-# several. tests/harness/check_diagnostics.sh says how a case states what it expects.
+# Tests the diagnostics of janusc. Each file contains one error, and an error that needs several
+# files has a folder. tests/harness/check_diagnostics.sh explains how a case states its
+# expectations.
 
 if(NOT TARGET janusc)
   return()
@@ -17,7 +18,7 @@ foreach(source IN LISTS files mains)
   set_tests_properties("${test}" PROPERTIES LABELS ui TIMEOUT 60)
 endforeach()
 
-# A .stderr whose case is gone would be kept for ever.
+# Reject a .stderr file whose test case was deleted, because nothing else would notice it.
 file(GLOB texts CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.stderr")
 foreach(text IN LISTS texts)
   string(REGEX REPLACE "\\.stderr$" "" case "${text}")

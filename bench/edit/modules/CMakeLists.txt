@@ -1,4 +1,4 @@
-# A program of twenty modules, each a copy of shop.jan, and one of them as a person would write it.
+# Builds a program from twenty copies of shop.jan, and a hand-written C++ version of one copy.
 cmake_minimum_required(VERSION 3.25)
 project(Shops LANGUAGES CXX)
 find_package(Janus CONFIG REQUIRED)

@@ -1,5 +1,5 @@
-# A project whose compiler says that it is PRETEND_ID PRETEND_VERSION. With JANUS_SOURCE Janus is a
-# subproject, otherwise a package.
+# This project pretends that its compiler is PRETEND_ID PRETEND_VERSION. It uses Janus as a
+# subproject if JANUS_SOURCE is set, and otherwise as a package.
 cmake_minimum_required(VERSION 3.25)
 project(Compilers LANGUAGES CXX)
 
