@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Runs the actor workloads of two builds in turn, on one worker, and prints medians: of their times,
-# and of the ratio within each round, which a machine that changes its speed disturbs far less.
-# `./dev bench --against` calls it.
+# Runs the actor workloads of two builds alternately on one worker. Prints the median times and the
+# median of each round's ratio, which is far less sensitive to changes in the machine's speed.
+# `./dev bench --against` calls this script.
 #   against.sh PROGRAMS OLDER [--rounds N] [WORKLOAD...]
-# PROGRAMS is the build's bin folder; OLDER a build folder, or a checkout with build/release.
+# PROGRAMS is the build's bin folder. OLDER is a build folder, or a checkout with build/release.
 set -euo pipefail
 
 programs="$1/workloads"
@@ -24,7 +24,7 @@ check_rounds
 
 before="$(older_build "$older" bin/workloads/ping_pong)/bin/workloads"
 
-# Nanoseconds for each message; of idle actors, bytes for each.
+# Prints nanoseconds per message, or bytes per actor for the idle workload.
 measure() { # FOLDER PROGRAM ARGUMENTS...
     local folder="$1" program="$2" usage
     shift 2
@@ -46,7 +46,7 @@ for line in "${workloads[@]}"; do
     is_wanted "$name" ${wanted[@]+"${wanted[@]}"} || continue
     old=() new=() ratios=()
     for ((round = 0; round < rounds; ++round)); do
-        # Who comes first changes, since the machine may grow warm or busy meanwhile.
+        # Alternate which build runs first, because the machine may heat up or get busy over time.
         # shellcheck disable=SC2086
         if ((round % 2 == 0)); then
             old+=("$(measure "$before" "$program" $numbers)")

@@ -1,6 +1,6 @@
-# What PostgreSQL takes without us. Sourced by grains.sh and cluster.sh.
+# Measures PostgreSQL without Janus, as a baseline. Sourced by grains.sh and cluster.sh.
 
-# A table like that of the grains, with the keys 1 to COUNT.
+# Creates a table that resembles the table of grains, with the keys 1 to COUNT.
 make_rows() { # URL COUNT
     psql -q "$1" -c "CREATE TABLE rows AS
         SELECT 'a' AS type, key, 0 AS etag, repeat('x', 32) AS bytes
@@ -8,7 +8,7 @@ make_rows() { # URL COUNT
         ALTER TABLE rows ADD PRIMARY KEY (type, key)"
 }
 
-# Microseconds for each row, in pipelines of so many rows whose keys lie STRIDE apart.
+# Prints microseconds per row, for pipelines of ROWS statements whose keys are STRIDE apart.
 pipelined() { # URL STATEMENT ROWS STRIDE KEYS
     local url=$1 statement=$2 rows=$3 stride=$4 last=$(($3 * $4))
     {

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Classic actor programs beside the same in Go: seconds, medians of interleaved runs. Then what a
-# round costs in each kind of loop. `./dev bench classic` calls it.
+# Compares classic actor programs with their Go versions, in median seconds of interleaved runs.
+# Then it measures the cost of an iteration in each kind of loop. `./dev bench classic` calls this
+# script.
 #   classic.sh BUILD [--against OLDER] [--rounds N] [--json FILE]
 set -euo pipefail
 

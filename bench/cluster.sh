@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# What it costs to be several processes on one machine, in microseconds: the median and the worst of
-# some rounds, in turn with a peer where there is one. `./dev bench cluster` calls it.
-# FAILOVERS=100 gives so many rounds to those.
+# Measures a cluster of processes on one machine. Prints the median and the worst round in
+# microseconds, next to a baseline where there is one. `./dev bench cluster` calls this script.
+# FAILOVERS=100 sets the number of rounds for the failover rows.
 #   cluster.sh BUILD [--rounds N] [--json FILE]
 set -euo pipefail
 

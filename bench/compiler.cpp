@@ -1,6 +1,6 @@
-// How quickly janusc works, in lines per second of processor time, and how much memory it takes for
-// a line. The aim: 500,000 lines/s for `check`, 200,000 for `compile`, 2 KB a line, both linear in
-// the size, and 15 ms for a module of 300 lines with the start of the process.
+// Measures the speed of janusc in lines per CPU second, and its memory per line. The targets are
+// 500,000 lines/s for `check`, 200,000 for `compile` and 2 KB per line, at any program size, and 15
+// ms for a module of 300 lines including process startup.
 #include "driver/compile.hpp"
 #include "large_program.hpp"
 
@@ -37,7 +37,7 @@ bool compile_once(std::string const& text, Goal goal)
     return result->ok() && (goal == Goal::check || !result->generated.empty());
 }
 
-/// A process of its own compiles once: what it needed more than at its birth.
+/// Compiles once in a child process, and returns by how many bytes its peak memory grew.
 std::int64_t bytes_needed(std::string const& text, Goal goal)
 {
     int ends[2];
@@ -84,7 +84,7 @@ void generate(benchmark::State& state)
     run(state, Goal::generate);
 }
 
-/// What somebody who calls janusc waits for.
+/// Measures the wall time of a whole `janusc check` process.
 void start_and_check(benchmark::State& state)
 {
     auto const folder =

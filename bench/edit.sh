@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# From an edit to the running program: this build, an older one and Go in turn, as medians of wall
-# time and processor time. `./dev bench --edit` calls it.
+# Measures the time from an edit to the running program for this build, an older build and Go.
+# Prints the medians of wall time and CPU time. `./dev bench --edit` calls this script.
 #   edit.sh BUILD [--against OLDER] [--rounds N]
-# BUILD is a build folder; OLDER another one, or a checkout with build/release.
+# BUILD is a build folder. OLDER is another build folder, or a checkout with build/release.
 set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
@@ -21,7 +21,7 @@ timed() { # FILE COMMAND...
     echo "$begun $EPOCHREALTIME $(cat usage)" | awk '{ print $2 - $1, $3, $4 / 1024 }' >>"$1"
 }
 
-# Changes the first string of several words.
+# Changes the first string literal in the file that contains several words.
 edit() { sed -i -E '0,/^ +[^/"]*"[^"]+ /s//&x/' "$1"; }
 
 # The first round fills the caches and does not count.

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# What actors notice of one that spins: percentiles, in microseconds, of how late a timer wakes main
-# and how long an actor takes to answer, on one and two workers. Then what a request costs while
-# many others are open.
+# Measures how a busy actor delays other actors, on one and two workers. Prints percentiles of timer
+# delay and ask latency in microseconds. Then it measures the cost of a request while many others
+# are pending.
 #   fairness.sh PROGRAMS [SAMPLES]
-# PROGRAMS is the build's bin folder. A plain function that never ends takes a worker for itself, so
-# it is tried with two only.
+# PROGRAMS is the build's bin folder. A plain function that never ends occupies a whole worker, so
+# that case runs only with two workers.
 set -euo pipefail
 
 latency="$1/workloads/latency"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# What durable grains cost: this build, an older one and the bare engine in turn, as medians of the
-# microseconds for each operation. `./dev bench grains` calls it.
+# Measures durable grains in this build and an older one, against direct use of the database. Prints
+# the median microseconds per operation. `./dev bench grains` calls this script.
 #   grains.sh BUILD [--against OLDER] [--rounds N] [--json FILE]
 set -euo pipefail
 
@@ -17,13 +17,13 @@ cd "$disk"
 # Each step is called with SIDE STORE NUMBER and prints its microseconds, or nothing.
 add() { [[ "$1" == engine ]] || "$1/grains" --store "$2" add "$3"; }
 
-# While one transaction runs the next gathers: on average each has half of the callers.
+# The next batch fills while a transaction runs, so an average batch holds half of the callers.
 write() {
     [[ "$1" != engine ]] || { now/bare_sqlite "$2" $((($3 + 1) / 2)) && return; }
     "$1/grains" --store "$2" write "$3"
 }
 
-# The engine on the store's own table, as the program has left it.
+# Like `write`, but the baseline runs on the store's own table after the program has filled it.
 write_in_store() {
     "${1/engine/now}/grains" --store "$2" write "$3" >figure
     [[ "$1" == engine ]] && now/bare_sqlite "$2" $(($3 / 2)) own || cat figure
@@ -37,7 +37,7 @@ activate() {
 awake() { [[ "$1" == engine ]] || "$1/grains" --store "$2" awake "$3"; }
 asleep() { [[ "$1" == engine ]] || "$1/grains" --store "$2" asleep "$3"; }
 
-# From the start of the process to its end.
+# Measures the whole lifetime of a process that sends one request.
 first_answer() {
     [[ "$1" == now ]] || return 0
     now/grains --store "$2" first 1

@@ -1,6 +1,6 @@
-//! A Janus program of any length, such as people write: comments, structs with methods, enums and
-//! matches, errors, closures, actors. The same length always gives the same text. Every part uses
-//! the part before it, so names must really be looked up.
+//! Generates a realistic Janus program of any length, with comments, structs with methods, enums
+//! and matches, errors, closures and actors. The same length always produces the same text. Parts
+//! refer to earlier parts, so that the compiler has to look up names.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,7 @@
 
 namespace janus::bench {
 
-/// `@` is the number of the part, `%` that of the part before.
+/// In each part, `@` is replaced by the part's number and `%` by the number of an earlier part.
 inline constexpr std::string_view orders_part = R"(
 // Part @: orders and what they cost.
 struct Order@ {
@@ -228,7 +228,7 @@ inline std::string numbered(std::string_view part, std::size_t number, std::size
     return text;
 }
 
-/// At least `lines` lines, at most one part more.
+/// Returns a program of at least `lines` lines, and at most one part longer than that.
 inline std::string large_program(std::size_t lines)
 {
     constexpr std::string_view parts[] = {numbers_part, orders_part, shapes_part, stock_part};

@@ -1,4 +1,4 @@
-// What messages, asks and actors cost: the workloads that show the runtime's hot paths.
+// Measures the runtime's hot paths: sending messages, asking, and spawning actors.
 #include <benchmark/benchmark.h>
 
 #include <janus/actor.hpp>

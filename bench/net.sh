@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# HTTP and WebSockets beside Go and Node: each server in turn on the first processor, its load on
-# the second; medians. `./dev bench net` calls it. IDLE_FOR=600 keeps idle sockets so many seconds.
+# Compares HTTP and WebSocket servers with Go and Node, and prints medians. Each server runs on the
+# first core and its load on the second. `./dev bench net` calls this script. IDLE_FOR=600 keeps the
+# idle sockets open for that many seconds.
 #   net.sh BUILD [--rounds N] [--json FILE]
 set -euo pipefail
 
@@ -21,7 +22,8 @@ cpu() { awk -v tick="$(getconf CLK_TCK)" '{ print ($14 + $15) / tick }' "/proc/$
 memory() { awk '/^VmRSS/ { print $2 * 1024 }' "/proc/$server/status"; }
 compute() { awk "BEGIN { printf \"%.0f\n\", $1 }"; }
 
-# Sets deliveries, p99 and dropped; and cpu_before and memory_before, once all have joined.
+# Runs the load generator. Sets cpu_before and memory_before once all members have joined, and
+# deliveries, p99 and dropped at the end.
 members() {
     {
         read -r && cpu_before=$(cpu) && memory_before=$(memory)

@@ -1,6 +1,6 @@
-// The edges of a system at rest: how soon an event from a thread outside reaches an actor while all
-// workers sleep, and how much of a processor the system uses meanwhile. The aims: 60 microseconds
-// (median) and 1 percent.
+// Measures an idle system: how soon a message from an external thread reaches an actor while all
+// workers sleep, and how much CPU the system uses meanwhile. The targets are a median of 60
+// microseconds and 1 percent of a core.
 #include <benchmark/benchmark.h>
 
 #include <algorithm>
@@ -32,7 +32,7 @@ public:
     janus::Behaviour run(janus::Mailbox<EventMsg>& inbox);
 
 private:
-    std::atomic<std::int64_t>* const delay; // of the last event, in nanoseconds
+    std::atomic<std::int64_t>* const delay; // latency of the last event, in nanoseconds
 };
 
 } // namespace bench

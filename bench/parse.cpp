@@ -1,4 +1,4 @@
-// How quickly Janus text becomes a syntax tree, in bytes per second.
+// Measures the speed of the parser in bytes per second.
 #include "diagnostics/diagnostics.hpp"
 #include "source/source_file.hpp"
 #include "syntax/parser.hpp"

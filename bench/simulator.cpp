@@ -1,5 +1,5 @@
-// How many turns of actors the simulator runs in a second: a ring of actors, each of which takes a
-// token and passes it on, with several tokens under way so that there is an order to choose.
+// Measures how many turns per second the simulator runs. Actors in a ring pass tokens on. Several
+// tokens are in flight, so that the simulator has to choose an order.
 #include <benchmark/benchmark.h>
 
 #include <vector>
@@ -13,7 +13,7 @@ namespace bench {
 
 struct Token {
     std::int64_t left = 0;
-    janus::ActorRef<Token> next; // whom the receiver shall pass tokens to, if it has nobody yet
+    janus::ActorRef<Token> next; // if set, the receiver passes later tokens to this actor
     janus::Reply<void> over;
 
     template <class Archive> void serialize(Archive&, unsigned) {}
@@ -95,7 +95,7 @@ void simulate(benchmark::State& state)
     state.SetItemsProcessed(static_cast<std::int64_t>(turns));
 }
 
-// An odd seed chooses evenly, an even one by priorities.
+// With an odd seed the simulator schedules uniformly, and with an even seed by priorities.
 BENCHMARK(simulate)->Name("turn in the simulator")->Arg(1)->Arg(2);
 
 } // namespace

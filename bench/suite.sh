@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs the actor workloads in Janus, on one and two workers, beside Erlang, Go, CAF and our own C++
-# references, in interleaved rounds, and prints one table of medians. `./dev bench` calls it.
+# Compares the actor workloads in Janus, on one and two workers, with Erlang, Go, CAF and our own
+# C++ baselines. Runs interleaved rounds and prints a table of medians. `./dev bench` calls this
+# script.
 #   suite.sh PROGRAMS [--json FILE] [--svg FILE] [--rounds N] [WORKLOAD...]
 # PROGRAMS is the build's bin folder. A peer that is not installed has no column.
 set -euo pipefail
@@ -29,7 +30,7 @@ trap 'rm -rf "$folder"' EXIT
 results="$folder/results"
 : >"$results"
 
-# -- what there is to run: a name and the words before the workload's own
+# Find the implementations that can run here. The suffix of a name is its number of threads.
 runners=("janus_1" "janus_2")
 declare -A versions=()
 if command -v erlc >/dev/null && erlc -o "$folder" "$here/peers/bench.erl"; then
@@ -51,7 +52,7 @@ for reference in l0 l1; do
     [[ ! -x "$programs/workloads/$reference" ]] || runners+=("$reference")
 done
 
-# run RUNNER PROGRAM ARGUMENTS...: prints the program's output, then user, system time and memory.
+# run RUNNER PROGRAM ARGUMENTS...: runs a workload, and writes its CPU time and memory to `usage`.
 run() {
     local runner="$1" program="$2"
     shift 2
@@ -88,7 +89,7 @@ for ((round = 1; round <= rounds; ++round)); do
         done
     done
 done
-# What an empty program needs, for the bytes per actor.
+# Measure a nearly empty program, whose memory is subtracted to get the bytes per actor.
 if is_wanted W4b ${wanted[@]+"${wanted[@]}"}; then
     for runner in "${runners[@]}"; do
         run "$runner" idle 1000 >/dev/null 2>&1 || continue

@@ -1,4 +1,4 @@
-# Medians of the runs as one table, and on request as JSON and as a plot.
+# Prints the medians of the runs as a table, and optionally writes them as JSON and as a plot.
 
 function median(list, count,    i, j, held) {
     for (i = 2; i <= count; ++i) {
@@ -15,7 +15,7 @@ function middle(name, runner, column,    i, list, count) {
     return count ? median(list, count) : 0
 }
 
-# The better of one and two threads.
+# Returns the better of the results with one and with two threads.
 function best(name, peer,    one, two) {
     if (peer == "l0" || peer == "l1") return middle(name, peer, 3)
     one = middle(name, peer "_1", 3)

@@ -1,4 +1,4 @@
-# The actor workloads: name, program, its arguments; and what the scripts here share.
+# Helpers for the benchmark scripts, and the actor workloads as name, program and arguments.
 
 workloads=(
     "W1a ping_pong 1 1000000"
@@ -14,7 +14,7 @@ workloads=(
     "W8x bank 1000 50000 0"
 )
 
-# Whether the name is among the others; all are if there are none.
+# Succeeds if NAME is among WANTED, or if WANTED is empty.
 is_wanted() { # NAME WANTED...
     local name="$1" other
     shift
@@ -28,7 +28,7 @@ median() {
         END { print (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2 }'
 }
 
-# Prints the build folder that the user means: this one, or build/release in it.
+# Prints FOLDER or FOLDER/build/release, whichever contains the program.
 older_build() { # FOLDER PROGRAM-IN-IT
     local folder
     for folder in "$1" "$1/build/release"; do

@@ -1,5 +1,5 @@
-// measure FILE PROGRAM ARGUMENT...: runs the program; FILE gets the CPU seconds it used and the
-// largest number of kilobytes it held. Ends as the program did.
+// measure FILE PROGRAM ARGUMENT...: runs the program, and writes its CPU seconds and its peak
+// memory in kilobytes to FILE. Exits with the program's exit code.
 
 #include <cstdio>
 #include <cstdlib>

@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# What checked integers and indexes cost: every program here exists in Janus and in plain C++. Both
-# are built with g++ -O2, run five times in turn, and the fastest runs are compared.
+# Measures the cost of overflow and bounds checks. Every program here exists in Janus and in plain
+# C++. Both versions are built with g++ -O2 and run five times, and the fastest runs are compared.
 #
-#   run.sh JANUSC        prints a table; fails if an output differs, if one program takes more than
-#                        twice as long, or all together (geometric mean) more than 1.3 times
+#   run.sh JANUSC
+#
+# The script prints a table. It fails if the outputs differ, if a Janus program takes more than
+# twice as long, or if the geometric mean of the ratios exceeds 1.3.
 set -euo pipefail
 
 janusc=$(realpath "$1")
@@ -12,7 +14,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 export JANUS_CXX=${CXX:-g++} JANUS_CXXFLAGS=-O2
 
-# seconds PROGRAM OUTPUT: the time of one run.
+# seconds PROGRAM OUTPUT: prints the duration of one run.
 seconds() {
     local begin end
     begin=$(date +%s%N)

@@ -1,5 +1,5 @@
 #pragma once
-// What loops.jan is compared with: plain C++ that checks bounds and overflow.
+// The baseline for loops.jan: plain C++ that checks bounds and overflow.
 
 #include <cstdint>
 #include <cstdlib>

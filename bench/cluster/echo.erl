@@ -1,4 +1,4 @@
-%% The first two workloads of node.jan over Erlang's distribution; prints microseconds for each.
+%% The ask and send workloads of node.jan in distributed Erlang. Prints microseconds per operation.
 -module(echo).
 -export([main/1, echo/1]).
 

@@ -1,9 +1,9 @@
-// What SQLite takes without us, in microseconds:
-//   bare_sqlite FILE ROWS    to update one of 1,000 small rows, in durable transactions of so many
-//   bare_sqlite STORE ROWS own    the same with the rows, the guard and the order of a store
-//   bare_sqlite STORE ROWS grow   (nothing; it adds so many grains like one that it has)
-//   bare_sqlite STORE ROWS read   to read one small row, in transactions of so many
-//   bare_sqlite STORE        to read the large states of a store
+// Measures SQLite without Janus, as a baseline, and prints microseconds:
+//   bare_sqlite FILE ROWS         updates one of 1,000 small rows, ROWS per durable transaction
+//   bare_sqlite STORE ROWS own    does so with a store's rows, write condition and access order
+//   bare_sqlite STORE ROWS grow   adds ROWS copies of a stored grain, and prints nothing
+//   bare_sqlite STORE ROWS read   reads one small row, ROWS per transaction
+//   bare_sqlite STORE             reads the large states of a store
 
 #include <chrono>
 #include <iostream>
@@ -68,7 +68,7 @@ double write(sqlite3* database, int batch)
                   [](sqlite3_stmt* update, int count) { sqlite3_bind_int(update, 1, count); });
 }
 
-// As 200 callers do, each with grains of its own.
+// Accesses the rows in the order that 200 callers would, each with its own grains.
 double visit(sqlite3* database, int batch, char const* sql)
 {
     std::vector<std::string> keys;

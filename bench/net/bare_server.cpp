@@ -1,5 +1,5 @@
-// What the kernel alone takes for a request: one read, one write of a fixed answer, nothing parsed.
-// No server that makes these two calls can be faster. Prints its port.
+// Shows the kernel's cost of a request: one read and one write of a fixed response, with no
+// parsing. No server that makes these two calls can be faster. The program prints its port.
 
 #include <array>
 #include <iostream>

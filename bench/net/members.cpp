@@ -1,6 +1,7 @@
-// Members of a room. They say "ready", then one of them speaks. At the end they print the
-// deliveries, their 99th percentile in milliseconds, and how many of them were dropped.
-// One thread on bare sockets: a client with a library has more to do than the server.
+// The load generator for a WebSocket room. It connects the members and prints "ready", and then one
+// member sends messages. Finally it prints the number of deliveries, the 99th percentile of their
+// latency in milliseconds, and the number of dropped members. It uses one thread and raw sockets,
+// because a client library would be slower than the server.
 
 #include <array>
 #include <charconv>
@@ -54,7 +55,7 @@ struct Member {
     {
         ::send(handle, bytes.data(), bytes.size(), MSG_NOSIGNAL);
     }
-    // Of less than 126 bytes, with a mask of zeros.
+    // Sends a frame with a mask of zeros. The payload must be shorter than 126 bytes.
     void send(char kind, std::string const& payload) const
     {
         write(std::string{kind, static_cast<char>(128 + payload.size()), 0, 0, 0, 0} + payload);
@@ -68,7 +69,7 @@ struct Room {
     std::deque<Member> members;
     std::int64_t delivered = 0;
     std::int64_t dropped = 0;
-    std::array<std::int64_t, 10'000> delays{}; // by tenths of a millisecond
+    std::array<std::int64_t, 10'000> delays{}; // histogram with buckets of 0.1 ms
 
     void join(std::uint16_t port)
     {
@@ -80,7 +81,7 @@ struct Room {
         members.back().send(text,
                             (std::to_string(microseconds()) + std::string(64, ' ')).erase(64));
     }
-    // For a millisecond at most.
+    // Reads the frames that have arrived, waiting for at most one millisecond.
     void listen()
     {
         std::array<epoll_event, 64> ready;

@@ -1,4 +1,5 @@
-// server.jan with net/http and gorilla/websocket: a reader and a writer for each member.
+// The Go version of server.jan, with net/http and gorilla/websocket. Each member has a reader and a
+// writer goroutine.
 package main
 
 import (

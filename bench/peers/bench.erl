@@ -1,4 +1,4 @@
-%% The workloads of ../actors in Erlang: bench:main([Workload, Number, ...]) prints what they print.
+%% The workloads of ../actors in Erlang. Run one with bench:main([Workload, Number, ...]).
 -module(bench).
 -export([main/1]).
 

@@ -1,5 +1,5 @@
-// The workloads of ../actors with goroutines and channels: bench WORKLOAD NUMBER... prints what
-// they print.
+// The workloads of ../actors with goroutines and channels. `bench WORKLOAD NUMBER...` prints its
+// result in the same format as they do.
 package main
 
 import (

@@ -1,5 +1,5 @@
-// The workloads of ../actors in the C++ Actor Framework of Debian: caf THREADS WORKLOAD NUMBER...
-// prints what they print.
+// The workloads of ../actors, written for Debian's version of the C++ Actor Framework. `caf THREADS
+// WORKLOAD NUMBER...` prints its result in the same format as they do.
 
 #include <chrono>
 #include <cmath>
@@ -293,7 +293,7 @@ behavior teller(caf::stateful_actor<TellerState>* self, std::vector<actor> accou
             }};
 }
 
-// Starts the workload; gives its number of messages and of `done`s to wait for.
+// Starts the workload. Returns its number of messages and the number of `done`s to wait for.
 std::pair<int64_t, int64_t> start(caf::actor_system& system, std::string const& name,
                                   int64_t const (&number)[3], actor main,
                                   std::vector<actor>& actors)

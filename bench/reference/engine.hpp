@@ -1,7 +1,7 @@
 #pragma once
-// The least an actor runtime can be, on one core: objects with a queue of messages each, and a
-// queue of those that have some. `Mailbox` says whether other threads could send (one
-// compare-and-swap to send, one exchange to receive) or not.
+// A minimal single-threaded actor runtime, which serves as a lower bound. Each actor has a message
+// queue, and the engine has a queue of ready actors. The choice of `Mailbox` decides whether other
+// threads could send, which costs one compare-and-swap per send and one exchange to receive.
 
 #include <atomic>
 #include <cstdint>
@@ -20,7 +20,7 @@ struct Message {
     std::int64_t value = 0;
 };
 
-// Messages are used again; memory is never given back.
+// Reuses messages, and never frees their memory.
 class Pool {
 public:
     Message* take()
@@ -45,7 +45,7 @@ private:
 
 class PlainMailbox {
 public:
-    // True if its actor was parked and must be made ready.
+    // Returns true if the actor was parked and must be made ready.
     bool push(Message* message)
     {
         message->next = nullptr;
@@ -62,7 +62,7 @@ public:
         }
         return message;
     }
-    // False if there is a message.
+    // Parks the actor and returns true, unless there is a message.
     bool park() { return parked_ = first_ == nullptr; }
 
 private:
@@ -118,7 +118,7 @@ public:
     virtual void handle(Message const& message) = 0;
     // The actor has stopped; the engine deletes it.
     bool over = false;
-    // The others run before its next message.
+    // Other actors run before this actor's next message.
     bool yields = false;
     Mailbox mailbox;
 };
@@ -138,7 +138,7 @@ public:
         }
     }
 
-    // Until nobody has messages.
+    // Runs until all mailboxes are empty.
     void run()
     {
         while (!ready_.empty()) {

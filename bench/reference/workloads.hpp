@@ -1,5 +1,5 @@
 #pragma once
-// The workloads of ../actors on the engine. One program per kind of mailbox includes this.
+// The workloads of ../actors, written for engine.hpp. l0.cpp and l1.cpp include this file.
 
 #include <algorithm>
 #include <chrono>
@@ -185,7 +185,7 @@ struct Creature : Actor {
     }
 };
 
-// While it waits for an answer its messages are put aside.
+// An account stashes other messages while it waits for a reply.
 struct Account : Actor {
     std::int64_t balance = 1'000'000'000;
     Actor* teller = nullptr;
@@ -291,7 +291,7 @@ inline std::int64_t run_crowd(std::string const& name, std::int64_t first, std::
     return 4 * second;
 }
 
-// Runs the workload to its end; gives its number of messages.
+// Runs the workload to completion, and returns its number of messages.
 inline std::int64_t run(std::string const& name, std::int64_t first, std::int64_t second,
                         std::int64_t third)
 {

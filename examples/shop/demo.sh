@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# demo.sh SHOP: types into three terminals that run the shop; `./dev demo cluster`.
+# demo.sh SHOP: starts three nodes of the shop and types commands into them. `./dev demo cluster`
+# runs this script.
 set -euo pipefail
 shop=$(realpath "$1")
 work=$(mktemp -d)
@@ -12,7 +13,7 @@ tell() {
     printf '\n%s\n' "$*"
 }
 
-# Up to its next prompt.
+# Prints the output of a node up to its next prompt.
 show_screen() { # NODE
     while read -r -t 60 -u "${screen[$1]}" line; do
         [[ $line != "$1>" ]] || return 0

@@ -1,5 +1,5 @@
-# Three nodes of the shop; see docs/guides/operating.md. They find each other through the store, so they
-# need no access to the API. The Service is only for their HTTP clients.
+# Three nodes of the shop; see docs/guides/operating.md. They find each other through the store, so
+# they need no access to the Kubernetes API. The Service is only for their HTTP clients.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-// ../chat with goroutines, for the time it takes to build.
+// The Go version of ../chat, used to compare build times.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// examples/job_board without its store, for the time it takes to build.
+// The Go version of examples/job_board without its store, used to compare build times.
 package main
 
 import (

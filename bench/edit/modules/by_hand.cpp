@@ -1,5 +1,5 @@
-// shop.jan in plain C++, with the standard headers that generated code reads. Messages are handled
-// by a call: there is no mailbox, no thread and no wire form.
+// This is shop.jan in plain C++, with the standard headers that generated code includes. Messages
+// are handled by a direct call, without a mailbox, a thread or a wire format.
 
 #include <algorithm>
 #include <array>

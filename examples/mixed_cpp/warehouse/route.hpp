@@ -1,5 +1,5 @@
 #pragma once
-// The C++ that stock.jan uses. `Route` is written for Boost.Serialization and knows no Janus.
+// The C++ code that stock.jan uses. `Route` is written for Boost.Serialization, not for Janus.
 
 #include <cstdint>
 #include <string>
