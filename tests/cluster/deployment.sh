@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A node started as the unit and the manifest say behaves as they expect, and has the metrics that
-# docs/guides/operating.md names.
+# Checks that a node behaves as the example's systemd unit and Kubernetes manifest expect, and that
+# it exports the metrics listed in docs/guides/operating.md.
 source "$(dirname "$0")/setting.sh"
 unit=$root/examples/shop/shop.service manifest=$root/examples/shop/kubernetes.yaml
 here='s|/etc/shop/||; s|:7471|:0|; s|"\?8080"\?|0|'

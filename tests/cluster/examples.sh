@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Programs that were written for one node print the same on three. Those with sockets are in
-# tests/net.
+# Checks that programs written for one node print the same output on three nodes. Programs with
+# sockets are tested in tests/net.
 source "$(dirname "$0")/setting.sh"
 for example in kv_store lobby; do
     JANUS_STORE=$example.db

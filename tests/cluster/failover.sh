@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# PostgreSQL fails over twice: to a standby that has everything, and to one that lacks the last
-# writes. No acknowledged write is lost.
+# Fails PostgreSQL over twice, first to an up-to-date standby and then to one that lacks the last
+# writes. No acknowledged write may be lost.
 source "$(dirname "$0")/setting.sh"
 at() { bash "$root/tests/harness/postgresql.sh" "$2" "$work/$1" "${@:3}"; }
 trap 'kill_nodes; for name in a b c; do at $name kill || true; done; rm -rf "$work"' EXIT

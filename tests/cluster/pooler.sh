@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Behind PgBouncer: its session mode will do, and one that swaps connections is refused.
+# Checks that a store works behind PgBouncer in session mode, and that a pooler which switches
+# connections is refused.
 source "$(dirname "$0")/setting.sh"
 PATH=$PATH:/usr/sbin
 command -v pgbouncer >/dev/null || { echo "skipped: needs pgbouncer" && exit 77; }

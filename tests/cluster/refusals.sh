@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# What does not belong to a cluster is refused with the reason, and the cluster goes on.
+# Checks that a node which does not belong to a cluster is refused with a reason, and that the
+# cluster keeps running.
 source "$(dirname "$0")/setting.sh"
 
 refused "needs --cluster" env -u JANUS_CLUSTER shop --serve

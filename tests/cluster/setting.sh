@@ -1,4 +1,5 @@
-# Sourced by the tests of this folder, with the folder of janusc and the examples in $1.
+# Shared setup, sourced by the tests of this folder. $1 is the folder that contains janusc and the
+# example programs.
 set -euo pipefail
 PATH=$(realpath "$1"):$PATH
 root=$(realpath "$(dirname "$0")/../..")

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Three nodes get the next version and the former one again, under load, and no call fails.
+# Upgrades three nodes to the next version and rolls them back, under load. No call may fail.
 source "$(dirname "$0")/setting.sh"
 mkdir old new
 cp "$root/tests/cluster/counters.jan" old

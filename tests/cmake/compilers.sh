@@ -1,5 +1,5 @@
 #!/bin/sh
-# A compiler that is too old, or a missing library, is reported at configuration with what to do.
+# Checks that CMake reports an outdated compiler or a missing library, and explains the fix.
 set -eu
 . "$TEST_FOLDER/run_project.sh"
 

@@ -1,6 +1,6 @@
 #!/bin/sh
-# find_package(Janus) from a staging install: a library and a program in Janus, and a hand-written
-# C++ program that includes the generated header.
+# Tests find_package(Janus) on a staging install. It builds a library and a program in Janus, and a
+# hand-written C++ program that includes the generated header.
 set -eu
 . "$TEST_FOLDER/run_project.sh"
 

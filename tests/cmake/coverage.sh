@@ -1,5 +1,5 @@
 #!/bin/sh
-# gcov says of lines of Janus how often they ran, as their comments do.
+# Checks that gcov reports the execution counts that the comments in the Janus source expect.
 set -eu
 . "$TEST_FOLDER/run_project.sh"
 

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Janus as a subproject. Generates and compiles the project's own sources; the runtime is not built
-# again, so nothing is linked.
+# Tests Janus as a CMake subproject. It generates and compiles the project's own sources, but links
+# nothing, so that the runtime need not be built again.
 set -eu
 . "$TEST_FOLDER/run_project.sh"
 

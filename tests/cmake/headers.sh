@@ -1,7 +1,7 @@
 #!/bin/sh
-# The installed headers: <janus/actor.hpp>, all of Janus, brings no Asio, no Boost archive and no
-# fmt. What the compiler writes is declared in the header that it includes for it. With `each`,
-# every header compiles alone.
+# Checks the installed headers. <janus/actor.hpp> must not include Asio, Boost's archives or fmt,
+# and every name in generated code must be declared by the header that janusc includes for it. With
+# the argument `each`, it checks that every header compiles by itself.
 set -eu
 
 include="$STAGING/include"

@@ -1,5 +1,6 @@
 #!/bin/sh
-# The project of `janusc new --cmake` builds against a staging install, and its count is durable.
+# Checks that the project of `janusc new --cmake` builds against a staging install, and that its
+# counter is durable.
 set -eu
 . "$TEST_FOLDER/run_project.sh"
 

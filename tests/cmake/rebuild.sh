@@ -1,6 +1,6 @@
 #!/bin/sh
-# Counts generator runs and C++ compilations after typical edits. Too many is the fault users feel
-# daily; too few is worse.
+# Counts the runs of janusc and of the C++ compiler after typical edits. Too many runs waste the
+# user's time, and too few leave a stale program.
 set -eu
 . "$TEST_FOLDER/run_project.sh"
 

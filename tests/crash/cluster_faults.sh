@@ -1,5 +1,5 @@
-# `crash.sh --nodes`: all nodes call and host, and write one history. Between the kills some are
-# drained, stand still, or lose all that is sent to their port.
+# Implements `crash.sh --nodes`. All nodes host grains, call them, and append to one shared history.
+# Between the kills, some nodes are drained, are suspended, or lose all traffic to their port.
 
 starts=0 drains=0 freezes=0 cuts=0
 declare -A start_of

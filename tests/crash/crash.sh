@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# crash.sh LEDGERS [--store sqlite|postgresql|FILE|URL] [--kills N]: kills the program under load
-# again and again, and checks that all it acknowledged is there, once and in order. `sqlite` and
-# `postgresql` are temporary stores; such a server is killed too, with every tenth program.
-# With --nodes N it runs as a cluster, see cluster_faults.sh; --freeze SECONDS and
-# --cut route|proxy are for that.
+# crash.sh LEDGERS [--store sqlite|postgresql|FILE|URL] [--kills N]: repeatedly kills the program
+# under load, and checks that every acknowledged write is stored exactly once and in order. `sqlite`
+# and `postgresql` create temporary stores, and every tenth kill also kills the temporary server.
+# With --nodes N the program runs as a cluster, and --freeze SECONDS and --cut route|proxy add
+# further faults; see cluster_faults.sh.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The check of histories finds each kind of bad one.
+# Checks that the linearizability checker detects each kind of invalid history.
 set -uo pipefail
 failed=0
 

@@ -1,6 +1,6 @@
 // crash_proxy FROM-IP TO-IP: listens on a free port of the first address, prints that port, and
-// passes each connection on to the same port of the second. From SIGUSR1 until SIGUSR2 nothing
-// gets there, while what comes back still passes: a link that is cut in one direction.
+// forwards each connection to the same port of the second address. Between SIGUSR1 and SIGUSR2 it
+// forwards only the return traffic, which simulates a link that is cut in one direction.
 
 #include <atomic>
 #include <csignal>

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# An hour with the debugger, in a minute: stop in an arm, look at state and message, step, see who
-# waits for whom, and read a crash, in the process and in its core file. docs/guides/debugging.md tells it.
+# Runs the gdb session that docs/guides/debugging.md describes. It stops in a handler, inspects the
+# state and the message, steps, shows which actors wait for which, and examines a crash both live
+# and in a core file.
 set -uo pipefail
 . "$(dirname "$0")/../driver/expect.sh"
 export JANUS_CACHE_DIR=$work/cache

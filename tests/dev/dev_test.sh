@@ -1,6 +1,6 @@
 #!/bin/bash
-# dev_test.sh DEV FOLDER: the script `dev` where packages are missing or it is used wrongly. Its apt
-# and dpkg are replaced, so nothing is installed.
+# dev_test.sh DEV FOLDER: tests the script `dev` with missing packages and with invalid arguments.
+# apt and dpkg are replaced by stubs, so nothing is installed.
 set -euo pipefail
 
 dev="$1"

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# fences.sh JANUSC PAGE.md: the Janus in a page of the documentation is what janusc says it is. A
-# fence opens with
-#   ```janus         a module or a program: `janusc check` finds nothing; a file name may follow
-#   ```janus more    goes on where the fence before it stopped: both together are checked
-#   ```janus wrong   `janusc check` refuses it
-#   ```output        behind one of these: what `janusc run` prints (both streams), or what
-#                    `check` says of a wrong one, where the file is called example.jan
-#   ```output stdout only what it prints to standard output
-# JANUSC may be a program that only knows `check`, if there is nothing to run.
+# fences.sh JANUSC PAGE.md: checks the Janus code blocks in a page of the manual. The opening fence
+# of a block selects the check:
+#   ```janus         a module or program that `janusc check` must accept; a file name may follow
+#   ```janus more    continues the previous block, and both are checked together
+#   ```janus wrong   code that `janusc check` must refuse
+#   ```output        the expected output of `janusc run` (both streams) for the previous block,
+#                    or the diagnostics for a wrong one, whose file is called example.jan
+#   ```output stdout the expected standard output alone
+# If the page has nothing to run, JANUSC may be a program that supports only `check`.
 set -uo pipefail
 
 janusc=$(realpath "$1")

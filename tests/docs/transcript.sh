@@ -1,9 +1,12 @@
 #!/usr/bin/env bash
-# transcript.sh JANUSC PAGE.md: follows a tutorial in one shell and one folder. A fence opens with
-#   ```janus NAME.jan   it is saved under that name
-#   ```console          lines that begin with `$ ` are run; the others are what they print, where
-#                       … is any text. One that ends in `&` starts a node, and is waited for.
-# $DATABASE is a new PostgreSQL. Without one it is a file, and success counts as skipped.
+# transcript.sh JANUSC PAGE.md: executes a tutorial in one shell and one folder. The opening fence
+# of a block selects the action:
+#   ```janus NAME.jan   saves the block under that name
+#   ```console          runs the lines that begin with `$ `. The other lines are the expected
+#                       output, in which … matches any text. A command that ends in `&` starts a
+#                       node, and the script waits for that node to come up.
+# $DATABASE is a new PostgreSQL database. If PostgreSQL is not installed, it is an SQLite file, and
+# a successful run is reported as skipped.
 set -uo pipefail
 
 PATH=$(dirname "$1"):$PATH

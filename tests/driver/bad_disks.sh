@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A store that is cut off, on a network, on a disk that is full or read-only.
+# Tests a store that is truncated, on a network file system, or on a full or read-only disk.
 set -uo pipefail
 if [[ -z ${own_mounts:-} ]] && unshare -rm true 2>/dev/null; then
     own_mounts=yes exec unshare -rm bash "$0" "$@"

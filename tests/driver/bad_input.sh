@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Input nobody meant: bounded time, a diagnostic, the right exit code, no crash.
+# Checks that malformed input gives a diagnostic and the right exit code in bounded time, and never
+# crashes janusc.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 

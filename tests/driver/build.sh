@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `janusc build`: the executable stands alone, and a failed build loses nothing.
+# Tests `janusc build`: the executable is self-contained, and a failed build destroys nothing.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 export JANUS_CACHE_DIR=$work/cache

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The build cache: nothing is compiled twice, and nothing that happens to it stops a build.
+# Tests the build cache: nothing is compiled twice, and a damaged cache never stops a build.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 export JANUS_CACHE_DIR=$work/cache

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Options, help and mistakes on the command line.
+# Tests the options, the help and the usage errors of janusc.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 

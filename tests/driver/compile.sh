@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What `compile` and `emit` write, and what they leave alone.
+# Checks which files `janusc compile` and `janusc emit` write, and which they leave unchanged.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 

@@ -1,5 +1,5 @@
-# Shared by the tests of this folder. Sourced with the path of janusc in $1.
-# Leaves the test in an empty folder of its own; `finish` gives its exit code.
+# Shared helpers, sourced by the tests of this folder with the path of janusc in $1. The test then
+# runs in a new empty folder, and calls `finish` to exit with its result.
 
 janusc=$1
 here=$(cd "$(dirname "$0")" && pwd)

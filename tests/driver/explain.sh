@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Every code has its page, and each page's example produces that code.
+# Checks that every diagnostic code has an explanation, whose example produces that code.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 

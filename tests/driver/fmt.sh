@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The formatter as its users call it: in place, for CI, and on files it must not touch.
+# Tests `janusc fmt`: formatting in place, checking for CI, and files that it must not change.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 
@@ -25,7 +25,7 @@ cmp faulty.jan before.jan || fail "a faulty file was changed"
 run fmt missing.jan
 expect_code 2 'missing.jan'
 
-# What stands in a head is no part of the body.
+# Braces in the head of a statement are not part of its body.
 cat >heads.jan <<'JANUS'
 func main() do
     match f(P { a: 1 }) {

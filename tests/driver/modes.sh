@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# However a program is built, it does the same, and its panics and backtraces have the same lines.
+# Checks that a program behaves the same in every build mode, and that its panics and backtraces
+# name the same lines.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 export JANUS_CACHE_DIR=$work/cache

@@ -89,7 +89,8 @@ run test --sim --nodes 3 --seeds 3 --faults yield,wake,late "$here/cluster.jan"
 expect_code 0
 [[ "$(cat output)" == "3 seeds passed"* ]] || fail "$(cat output)"
 
-# A grain and its heir (`@was`) in one program: the heir must not give up the other's row.
+# One program has a grain and its renamed successor (`@was`). The successor must not release the
+# other grain's row.
 run run "$here/../run/stored_by_another_version.jan" -- --sim --nodes 3 --faults all --seed 7
 expect_code 0
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The [project] table of janus.toml, and mistakes in it.
+# Tests the [project] table of janus.toml, and the errors that it can contain.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Stored reminders fire after a restart, although nobody uses their grain.
+# Checks that stored reminders fire after a restart, even if their grain receives no message.
 set -uo pipefail
 # shellcheck source=expect.sh
 . "$(dirname "$0")/expect.sh"
@@ -25,7 +25,7 @@ grain Job implements JobMsg do
     end
 end
 
-// Its reminder is its only state.
+// This grain stores nothing except its reminder.
 grain Stateless implements JobMsg do
     on_reminder(name) do
         fail Error.not_now() when args() == ["interrupt"]

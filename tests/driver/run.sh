@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# `janusc run`: exit code and streams are the program's, and the second run compiles nothing.
+# Tests `janusc run`: it passes on the program's exit code and streams, and a second run compiles
+# nothing.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 export JANUS_CACHE_DIR=$work/cache
@@ -20,7 +21,7 @@ expect_output "--odd
 two words"
 [ "$(wc -l <error)" = 1 ] || fail "more than the program's own line on standard error"
 
-# What is remembered is found again: no program is built anew.
+# A second run finds the program in the cache and does not rebuild it.
 built=$(ls -i "$JANUS_CACHE_DIR/entry")
 run run a.jan -- -- --odd 'two words'
 expect_code 7

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# janusc state and janusc schema: every kind of value, a running program, bad input. The plain
-# way is in docs/guides/state.md.
+# Tests `janusc state` and `janusc schema` with every kind of value, a running program and invalid
+# input. The examples in docs/guides/state.md cover ordinary use.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 export JANUS_CACHE_DIR=$work/cache JANUS_STORE=zoo.db

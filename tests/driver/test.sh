@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `janusc test`: runs the test blocks, one line each, and says what failed and where.
+# Tests `janusc test`: it runs the test blocks, prints a line for each, and locates failures.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 export JANUS_CACHE_DIR=$work/cache

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Versions of one program take turns on a store: a higher revision and back, another name.
+# Runs versions of one program alternately on one store: upgrades, rollbacks and a renamed grain.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 export JANUS_CACHE_DIR=$work/cache JANUS_STORE=club.db
@@ -44,7 +44,7 @@ expect_run bonus 102 add a
 expect_run first 103 add a
 expect_run bonus 104 add a
 
-# What a step has taken away does not begin anew.
+# A field that a schema migration has removed is not reset by a rollback; the row is refused.
 expect_run first 1 add b
 expect_run points 2 add b
 expect_run first '' add b
@@ -53,7 +53,7 @@ expect_run points 3 add b
 run schema diff first/club.jan points/club.jan
 grep -q "the old version refuses" output || fail "$called is silent about a rollback: $(cat output)"
 
-# Nor does what would lie in a list that is empty.
+# The same holds for a field that belongs to the elements of an empty list.
 version euros '' Card coins 'var lines: [Line]'
 version cents '@revision(2)' Card coins 'var lines: [Line]'
 echo 'struct Line { euros: i64, parts: [Line] }' >>euros/club.jan

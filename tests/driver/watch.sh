@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `--watch`: each save starts the program again, and a mistake leaves the old one running.
+# Tests `--watch`: each save restarts the program, and a compile error leaves the old one running.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 export JANUS_CACHE_DIR=$work/cache

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# job_queue.sh PROGRAM: every accepted job is done, though workers crash and the process is killed.
+# job_queue.sh PROGRAM: checks that every accepted job is done, although workers crash and the
+# process is killed.
 set -euo pipefail
 
 work=$(mktemp -d)

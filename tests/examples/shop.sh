@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# shop.sh SHOP: `./dev demo cluster` shows each cart on its node, and all on the last one.
+# shop.sh SHOP: checks that `./dev demo cluster` shows each cart on its node, and finally all carts
+# on the surviving node.
 set -euo pipefail
 shown=$(bash "$(dirname "$0")/../../examples/shop/demo.sh" "$1")
 echo "$shown"

@@ -1,5 +1,6 @@
-# What the targets start from: the programs of tests/ and examples/ that are short enough, and what
-# was found before. To be sourced; `corpus FOLDER [N]` copies them there, of the programs each Nth.
+# Defines `corpus FOLDER [N]`, which copies the initial inputs of the fuzz targets into FOLDER:
+# every Nth short program of tests/ and examples/, and all inputs that once failed. Source this
+# file.
 corpus() {
     local root number=0 file
     root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)

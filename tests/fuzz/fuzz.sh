@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# fuzz.sh TARGET SECONDS [OPTION...]: runs a libFuzzer target over the corpus. What fails stays in
-# the present folder; put it into tests/fuzz/found when it is mended. JANUS_CORPUS names a folder
-# that keeps what the fuzzer learns.
+# fuzz.sh TARGET SECONDS [OPTION...]: runs a libFuzzer target over the corpus. A failing input is
+# saved in the current folder; move it to tests/fuzz/found once the bug is fixed. JANUS_CORPUS names
+# a folder in which the fuzzer keeps its corpus between runs.
 set -euo pipefail
 . "$(dirname "$0")/corpus.sh"
 

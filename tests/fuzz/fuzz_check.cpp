@@ -1,4 +1,4 @@
-// Any bytes: the whole compiler comes to an end, with problems or with C++.
+// Checks that the whole compiler terminates on any input, with either diagnostics or C++.
 #include "diagnostics/render.hpp"
 #include "driver/compile.hpp"
 

@@ -1,4 +1,4 @@
-// Any bytes that parse: the formatter keeps the tree, and formatting twice changes nothing.
+// Checks that the formatter keeps the syntax tree of any input that parses, and is idempotent.
 #include "syntax/dump/dump.hpp"
 #include "syntax/formatter/formatter.hpp"
 #include "syntax/parser.hpp"

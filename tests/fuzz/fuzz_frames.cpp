@@ -1,5 +1,6 @@
-// Any bytes on the port of a node. The first says who sends them: a stranger, or a member that has
-// said hello. Few inputs would guess a field's tag, so they may also be edits of real frames.
+// Sends arbitrary bytes to the port of a node. The first byte selects the sender: an
+// unauthenticated peer, or a member that has completed the handshake. The input may also describe
+// edits of real frames, because random bytes would rarely contain a valid field tag.
 
 #include <cstdlib>
 

@@ -1,4 +1,4 @@
-// Any bytes: the parser gives a tree, and the tree can be walked.
+// Checks that the parser returns a tree for any input, and that the tree can be traversed.
 #include "diagnostics/render.hpp"
 #include "syntax/dump/dump.hpp"
 #include "syntax/parser.hpp"

@@ -1,5 +1,5 @@
-// Any bytes from a client: as each framing, as a request and an answer, and as what is decoded.
-// Whether they come at once or one by one must make no difference to a socket.
+// Feeds arbitrary bytes to each socket framing, to the parsers of HTTP requests and responses, and
+// to the decoders. A socket must behave the same whether the bytes arrive at once or one by one.
 
 #include <cstdlib>
 

@@ -1,5 +1,5 @@
-// Any bytes as a message from another node, and as changes to one that was right: nothing but a
-// message or a refusal comes of it.
+// Decodes arbitrary bytes as a message from another node, and applies them as edits to a valid
+// message. The result must be either a message or a rejection.
 #include "../runtime/wire/sample_messages.hpp"
 #include "../runtime/wire/two_nodes.hpp"
 
@@ -24,7 +24,7 @@ void take(std::string_view bytes)
     }
 }
 
-// Of each case one that is right: values, references and replies.
+// Returns one valid message of each case, with values, references and replies.
 std::vector<std::string> right_messages()
 {
     two_nodes::Node node(2);

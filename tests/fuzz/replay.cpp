@@ -1,4 +1,5 @@
-// Stands in for libFuzzer: each file named on the command line, whole and cut off at two places.
+// Replaces libFuzzer's main. It runs the target on each file named on the command line, both whole
+// and truncated at two positions.
 #include <cstddef>
 #include <cstdint>
 #include <fstream>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# replay.sh TARGET [N]: gives a target the corpus, where there is no libFuzzer. An unoptimised
-# build takes only each Nth program.
+# replay.sh TARGET [N]: runs a fuzz target on the corpus without libFuzzer. Only every Nth program
+# is used, which keeps unoptimised builds fast.
 set -euo pipefail
 . "$(dirname "$0")/corpus.sh"
 

@@ -1,4 +1,5 @@
-# Real processes as the nodes of a cluster, for tests and benchmarks. Sourced in an empty folder.
+# Helpers that run real processes as the nodes of a cluster, for tests and benchmarks. Source this
+# file in an empty folder.
 
 declare -A process=()
 trap 'exit 1' TERM

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# postgresql.sh ACTION FOLDER: a PostgreSQL server for tests. It listens on a socket in the folder
-# and on no port: postgresql:///postgres?user=janus&host=FOLDER. Exit code 77: none is installed.
-#   start            makes it if it is new, and waits until it answers
-#   kill             SIGKILL for all its processes
-#   copy OTHER       makes OTHER a server that has what this one has now
-#   standby OTHER    the same, and it follows this one once it is started
-#   sql STATEMENT
+# postgresql.sh ACTION FOLDER: manages a PostgreSQL server for tests. The server listens only on a
+# Unix socket: postgresql:///postgres?user=janus&host=FOLDER. The exit code is 77 if PostgreSQL is
+# not installed.
+#   start            creates the server if necessary, starts it, and waits until it responds
+#   kill             sends SIGKILL to all of its processes
+#   copy OTHER       creates a server in the folder OTHER with this server's current data
+#   standby OTHER    creates such a copy, which replicates this server once it is started
+#   sql STATEMENT    executes the statement
 set -euo pipefail
 
 bin=$(find /usr/lib/postgresql/*/bin -name initdb -printf '%h\n' 2>/dev/null | sort -V | tail -1) ||

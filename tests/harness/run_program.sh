@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# run_program.sh JANUSC FIRST.jan [OTHER.jan...]: runs a program with `janusc run` and compares.
-# run_program.sh --program EXECUTABLE WORD FIRST.jan: the same for a program that is built already
-# and wants WORD in front of its arguments.
+# run_program.sh JANUSC FIRST.jan [OTHER.jan...]: runs a program with `janusc run` and checks it.
+# run_program.sh --program EXECUTABLE WORD FIRST.jan: checks a program that is already built, and
+# passes WORD as its first argument.
 #
-# What is expected stands in the first file, in comments (`//` or `#`):
+# Comments (`//` or `#`) in the first file state the expectations:
 #   expect: TEXT          the next line of standard output
-#   expect-error: TEXT    a line of standard error contains this
+#   expect-error: TEXT    a line of standard error contains this text
 #   exit: N               the exit code (0 if not given)
-#   arguments: WORDS      what stands behind `--`
-# The environment chooses the compiler: JANUS_CXX, JANUS_CXXFLAGS.
+#   arguments: WORDS      the arguments to pass after `--`
+# JANUS_CXX and JANUS_CXXFLAGS choose the compiler and its flags.
 set -uo pipefail
 
 if [ "$1" = --program ]; then

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# run_scenario.sh --program EXECUTABLE WORD PROGRAM.jan: runs a program for real and in the
-# simulator, under several seeds and with faults. Each time it must print what its comments expect.
-# The executable wants the word in front of its arguments.
+# run_scenario.sh --program EXECUTABLE WORD PROGRAM.jan: runs a program on real threads, and in the
+# simulator with several seeds and with faults. Every run must print what the program's comments
+# expect. WORD is passed as the executable's first argument.
 #
-# The comments are those of run_program.sh, and
-#   runs: real         not in the simulator
-#   runs: simulated    only there: its output depends on the time
+# In addition to the comments that run_program.sh describes, a program may contain:
+#   runs: real         do not run it in the simulator
+#   runs: simulated    run it only in the simulator, because its output depends on timing
 set -uo pipefail
 
 executable=$2

@@ -1,7 +1,7 @@
 #pragma once
-// What the thread sanitizer cannot know: libstdc++ counts the holders of an exception in code that
-// is not built with it, so the last one's release looks as if nobody had been waited for. To be
-// included by one file of a program.
+// Suppresses a false positive of the thread sanitizer. libstdc++ updates the reference count of an
+// exception in uninstrumented code, so the final release looks unsynchronised. Include this header
+// in exactly one file of a program.
 
 #if defined(__SANITIZE_THREAD__)
 extern "C" char const* __tsan_default_suppressions();

@@ -1,5 +1,6 @@
 #pragma once
-// A class as a user of Boost.Serialization writes it, and the function that samples.jan calls.
+// A class written for Boost.Serialization as a user would write it, and the function that
+// samples.jan calls.
 
 #include <cstdint>
 #include <map>

@@ -1,5 +1,5 @@
-// Writes random Janus programs, and says what a program must do. oracle.sh compares that with what
-// the compiled program does.
+// Generates random Janus programs and computes their expected behaviour. oracle.sh compares that
+// with the behaviour of the compiled programs.
 #include "diagnostics/render.hpp"
 #include "driver/compile.hpp"
 #include "driver/disk.hpp"

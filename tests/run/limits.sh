@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# What the machine does not allow: a stack without an end, more memory than there is. And SIGUSR1,
-# which shows the actors of a running program.
+# Tests stack overflow and running out of memory. Also tests SIGUSR1, which prints the actors of a
+# running program.
 set -uo pipefail
 . "$(dirname "$0")/../driver/expect.sh"
 limit=250

@@ -1,4 +1,4 @@
-// A small program in the exact shape janusc writes, driven through the public interface.
+// Tests the public interface with a small program written in the style that janusc generates.
 
 #include <mutex>
 

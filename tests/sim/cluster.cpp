@@ -1,4 +1,4 @@
-// sim_cluster: the workload of tests/runtime/cluster on many seeds; `./dev sim cluster`.
+// sim_cluster runs the workload of tests/runtime/cluster with many seeds; see `./dev sim cluster`.
 
 #include <iostream>
 

@@ -1,5 +1,5 @@
 // sim_supervision --seeds N [--first S], or --seed S: compares supervisors with the reference model
-// on random trees. Prints the first difference with the line that repeats it.
+// on random trees. Prints the first difference and the command that reproduces it.
 
 #include <cstdint>
 #include <iostream>

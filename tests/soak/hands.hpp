@@ -1,6 +1,7 @@
 #pragma once
-// The actors of the soak: `Hand` does whatever it is told, `Auditor` counts the ends of others,
-// `Crew` supervises hands. All of one message, so that any of them can be told anything.
+// The actors of the soak test. `Hand` executes commands, `Auditor` counts the exits of other
+// actors, and `Crew` supervises hands. They share one message type, so any message can go to any of
+// them.
 
 #include <atomic>
 #include <cstdint>

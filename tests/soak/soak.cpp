@@ -240,7 +240,7 @@ janus::Task<std::int64_t> direct_all(std::uint64_t seed)
     co_return action_count;
 }
 
-// A thread of the program's own, which is no worker.
+// Runs on an application thread that is not a worker.
 void disturb(janus::ActorSystem& system, std::atomic<bool> const& over)
 {
     while (!over.load()) {

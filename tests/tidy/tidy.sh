@@ -1,6 +1,6 @@
 #!/bin/bash
-# tidy.sh ROOT [CHECK...]: the house rules that a machine can check. Prints `file:line: complaint`
-# and fails if there is one. Needs bash, find, sed and awk only.
+# tidy.sh ROOT [CHECK...]: checks the project's coding rules. Prints `file:line: complaint` for each
+# violation, and fails if there is any. Needs only bash, find, sed and awk.
 set -euo pipefail
 export LC_ALL=C # awk then counts bytes, and the scripts count characters themselves
 
@@ -80,10 +80,10 @@ check_names() {
         /\.(cpp|hpp)$/ && $NF ~ /[A-Z-]/ { print $0 ":1: file names are snake_case" }'
 }
 
-# Which folders a folder may include besides itself; the arrows of docs/internals/architecture.md. A folder
-# stands for those in it, and the longest entry counts: a folder inside another may have one of its
-# own. So may a file, which then joins layers: it is where one calls the other. A second line for a
-# folder goes on with the first.
+# Lists the folders that each folder may include besides itself, as the arrows in
+# docs/internals/architecture.md show. An entry also covers its subfolders, and the longest match
+# wins. A single file may have its own entry, which makes it the place where one layer calls
+# another. A second line for the same folder continues the first.
 transpiler_layers='
 platform:
 source:
@@ -134,7 +134,7 @@ node: values seams observe scheduler message actor grain supervision peer transp
 node: platform membership placement http
 program: values seams observe scheduler message actor store grain transport sim node'
 
-# Where a public header belongs that lies in no folder of its layer, as those below `detail` do.
+# Assigns a layer to each public header that is not in a layer's folder below `detail`.
 public_headers='
 values: box bytes deque error hash_map list option process result set string values version
 values: priority_queue sorted_map
@@ -235,9 +235,10 @@ check_runtime_layers() {
         }'
 }
 
-# The table of folders in docs/internals/architecture.md is the tree.
+# Checks that the table of folders in docs/internals/architecture.md matches the source tree.
 check_architecture() {
-    diff <(sed -n '/^## The library/,/^## How/s/^| \(`[^|]*\) |.*/\1/p' docs/internals/architecture.md |
+    diff <(sed -n '/^## The library/,/^## How/s/^| \(`[^|]*\) |.*/\1/p' \
+        docs/internals/architecture.md |
         grep -o '`[a-z]*`' | tr -d '`' | sort) \
         <(find runtime-lib/src -mindepth 1 -maxdepth 1 -type d -printf '%f\n' | sort) |
         sed -n -e 's|^< |docs/internals/architecture.md:1: there is no folder runtime-lib/src/|p' \

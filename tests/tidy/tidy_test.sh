@@ -1,6 +1,6 @@
 #!/bin/bash
-# Gives tidy.sh a tree with one fault of each kind and one file that is right, so that a check which
-# finds nothing any more is noticed.
+# Runs tidy.sh on a tree with one violation of each kind and one correct file, so that a check which
+# has stopped working is noticed.
 set -euo pipefail
 
 tidy="$1"

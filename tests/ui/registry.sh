@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# registry.sh ROOT: every code is reported somewhere, and it is what some case of tests/ui gets or,
-# where no file can be kept for it, a test of tests/driver. C0002 is for faults nobody knows of.
+# registry.sh ROOT: checks that every diagnostic code is reported somewhere in the compiler, and
+# that a case of tests/ui produces it. If no source file can produce a code, a test of tests/driver
+# must. C0002 is exempt, because it reports unknown internal errors.
 set -uo pipefail
 cd "$1" || exit 2
 

@@ -1,4 +1,4 @@
-// The grammar itself: every rule makes progress, and PEGTL can prove it.
+// Uses PEGTL's analysis to check that every rule of the grammar makes progress.
 #include "syntax/grammar/control.hpp"
 #include "syntax/lexer/lexer.hpp"
 

@@ -1,4 +1,4 @@
-// Which layouts contradict their parse, and which are merely unusual.
+// Tests which indentations contradict the parsed structure, and which are merely unusual.
 #include "parsed_text.hpp"
 #include "syntax/formatter/formatter.hpp"
 

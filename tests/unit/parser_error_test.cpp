@@ -1,4 +1,4 @@
-// What the parser says about mistakes, and that one mistake does not hide or make others.
+// Tests the parser's diagnostics, and checks that one error neither hides nor causes others.
 #include "parsed_text.hpp"
 #include "syntax/dump/dump.hpp"
 

@@ -1,4 +1,4 @@
-// Input that is deep, long, empty or no source at all.
+// Tests the parser on input that is deeply nested, long, empty or not source code at all.
 #include "parsed_text.hpp"
 #include "syntax/dump/dump.hpp"
 

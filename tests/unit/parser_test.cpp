@@ -1,6 +1,6 @@
-// What each construct of the language reads as. The cases are files in `syntax_cases/`: pieces
-// of source, each followed by `==>` and its dump, separated by `---`. To accept new output,
-// read it, then run with JANUS_BLESS=1.
+// Tests how each construct of the language is parsed. The files in `syntax_cases/` hold the cases,
+// separated by `---`. A case is a piece of source followed by `==>` and its expected dump. To
+// accept new output, review it and then run with JANUS_BLESS=1.
 #include "parsed_text.hpp"
 #include "syntax/dump/dump.hpp"
 

@@ -1,6 +1,6 @@
-//! The reference interpreter: what Janus says a program does, written down a second time. It reads
-//! the syntax tree, so it shares nothing with the checker or the lowering, and it is simple rather
-//! than fast. It assumes a well-typed program, and knows only what the generator writes.
+//! The reference interpreter, a second implementation of the semantics of Janus. It reads the
+//! syntax tree, so it shares no code with the checker or the lowering, and it is simple rather than
+//! fast. It assumes a well-typed program, and supports only what the generator writes.
 #pragma once
 
 #include "value.hpp"

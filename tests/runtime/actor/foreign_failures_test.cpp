@@ -1,5 +1,5 @@
-// Failures that do not come from Janus: exceptions of C++ and a lack of memory in a handler. The
-// actor crashes, says with what, and everybody else lives on.
+// Tests C++ exceptions and allocation failures in a handler. The actor must crash and report the
+// cause, and all other actors must keep running.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// The first backtrace of a program takes long to find; only the log waits for it.
+// Resolving the first backtrace of a program is slow, so only the log may wait for it.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// Monitors, links, names and delayed messages.
+// Tests monitors, links, registered names and delayed messages.
 
 #include <catch2.hpp>
 

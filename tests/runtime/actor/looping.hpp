@@ -1,6 +1,6 @@
 #pragma once
-// Actors for tests of fairness: they loop, with a limit of rounds or without an end, and note each
-// round.
+// Actors for the tests of fairness. They loop for a given number of iterations or forever, and
+// record each iteration.
 
 #include <string>
 #include <vector>

@@ -1,5 +1,6 @@
 #pragma once
-// An actor for tests of messages, asks and waiting: it notes what it gets and answers as told.
+// An actor for the tests of messages, asks and waiting. It records the messages that it receives,
+// and replies as instructed.
 
 #include <vector>
 

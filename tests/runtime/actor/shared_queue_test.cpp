@@ -1,4 +1,4 @@
-// What wakes up from outside of the workers: messages of other threads, timers.
+// Tests actors that are woken from outside the workers, by other threads or by timers.
 
 #include <catch2.hpp>
 

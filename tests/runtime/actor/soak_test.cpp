@@ -1,5 +1,6 @@
-// Many actors on real threads that ask, crash, stop, are killed and supervised, all at once. What
-// is checked: every ask ends, every count is right, and the sanitizers see nothing.
+// Runs many actors on real threads that concurrently ask, crash, stop, are killed and are
+// restarted. Every ask must complete, every count must be right, and the sanitizers must report
+// nothing.
 
 #include <catch2.hpp>
 
@@ -38,7 +39,8 @@ template <> struct janus::actor_traits<Storm> {
 
 namespace {
 
-// One of many that make trouble at the same time; yields how many asks ended in any way.
+// Performs random actions, concurrently with other such tasks. Returns how many of its asks
+// completed, successfully or not.
 janus::Task<std::int64_t> act_randomly(std::int64_t seed, std::int64_t rounds)
 {
     janus::detail::SeededRandom random(static_cast<std::uint64_t>(seed));

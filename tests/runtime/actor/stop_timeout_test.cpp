@@ -1,4 +1,4 @@
-// What an actor that is told to stop still waits for, in virtual time.
+// Tests, in virtual time, how long an actor may keep waiting after it is asked to stop.
 
 #include <catch2.hpp>
 

@@ -1,5 +1,5 @@
 #pragma once
-// Options for tests that need threads: two workers, and nothing is kept on disk.
+// Options for tests that need threads: two workers and an in-memory store.
 
 #include <janus/options.hpp>
 

@@ -1,6 +1,6 @@
 #pragma once
-// A system in virtual time for tests: one thread, a clock that moves only when nothing can run, no
-// jitter, and a log that is kept.
+// An actor system in virtual time for tests. It has one thread, no jitter and a recorded log, and
+// its clock advances only when nothing can run.
 
 #include <mutex>
 #include <string>

@@ -1,4 +1,5 @@
-// The checks that a simulation makes for any program: each finds the bug that is planted for it.
+// Tests the invariant checks that the simulator applies to every program. Each check must find a
+// bug that was planted for it.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// Members, takeovers and moves in a simulated cluster.
+// Tests membership, takeover and migration in a simulated cluster.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// The store goes on to a standby.
+// Tests a simulated cluster whose store fails over to a standby.
 
 #include <catch2.hpp>
 

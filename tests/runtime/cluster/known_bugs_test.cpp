@@ -1,5 +1,5 @@
-// Situations in which other clusters have had bugs. Upgrade, write and downgrade is in
-// tests/cluster/upgrade.sh.
+// Tests situations in which other cluster systems have had bugs. tests/cluster/upgrade.sh covers
+// the sequence of upgrade, write and rollback.
 
 #include <catch2.hpp>
 

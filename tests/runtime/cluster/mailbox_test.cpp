@@ -1,4 +1,4 @@
-// What waits for a grain, or is on its way there.
+// Tests what happens to queued and in-flight messages when a grain migrates.
 
 #include <catch2.hpp>
 

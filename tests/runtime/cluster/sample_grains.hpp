@@ -1,5 +1,5 @@
 #pragma once
-// A simulated cluster, and what tests do with its grains.
+// A simulated cluster for tests, with helpers that call and migrate its grains.
 
 #include "node/cluster_member.hpp"
 #include "workload.hpp"

@@ -1,6 +1,6 @@
 #pragma once
-// Callers on all nodes of a simulated cluster that write to and read from a few grains, while the
-// seed does its worst; what they see is checked as it happens.
+// A workload for a simulated cluster. Callers on all nodes write to and read from a few grains
+// while the simulator injects faults, and every result is checked as it arrives.
 
 #include <functional>
 #include <optional>

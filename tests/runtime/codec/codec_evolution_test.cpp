@@ -1,5 +1,5 @@
-// Stored rows that another version of the program wrote: nothing in them is lost, and an error says
-// what cannot be read.
+// Tests reading rows that another version of the program stored. No data may be lost, and an error
+// must name the part that cannot be read.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// Requests to a grain whose earlier turns are still on their way to the store.
+// Tests requests to a grain whose earlier turns are still being committed.
 
 #include <catch2.hpp>
 

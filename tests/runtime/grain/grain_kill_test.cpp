@@ -17,7 +17,7 @@ using sample::options_with;
 
 namespace {
 
-// Deposits for ever and writes each balance that was acknowledged. Never returns.
+// Deposits in an endless loop, and writes each acknowledged balance to `acknowledged`.
 [[noreturn]] void deposit_until_killed(std::string const& store, int acknowledged)
 {
     ActorSystem system(options_with(store));

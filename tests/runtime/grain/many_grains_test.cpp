@@ -1,4 +1,5 @@
-// Where there are many grains, the idle ones hibernate, and the names of those asleep go to a file.
+// Tests large numbers of grains: idle grains hibernate, and the names of inactive grains are moved
+// to a file.
 
 #include <catch2.hpp>
 

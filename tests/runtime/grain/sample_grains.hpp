@@ -1,5 +1,5 @@
 #pragma once
-// Grains in the shape the transpiler writes.
+// Grains for tests, written in the style that janusc generates.
 
 #include <array>
 

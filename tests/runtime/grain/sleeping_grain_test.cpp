@@ -1,4 +1,4 @@
-// A sleeping grain gives its cell back, and its references go on to the next one.
+// A deactivated grain releases its cell, and references to it must reach its next activation.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// Whatever is done to a state, its snapshot and its changes together are its encoding.
+// Checks that after any changes to a state, its stored snapshot and changes add up to its encoding.
 
 #include <catch2.hpp>
 

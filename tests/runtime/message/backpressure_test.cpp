@@ -1,4 +1,4 @@
-// Who waits for whom while mailboxes are full.
+// Tests which senders are suspended while mailboxes are full.
 
 #include <catch2.hpp>
 

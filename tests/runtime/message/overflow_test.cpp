@@ -1,5 +1,5 @@
-// Many threads send to one mailbox that keeps only the newest messages, faster than its actor takes
-// them.
+// Tests a mailbox that keeps only the newest messages, while many threads send to it faster than
+// its actor can receive.
 
 #include <catch2.hpp>
 

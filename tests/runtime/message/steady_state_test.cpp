@@ -1,5 +1,6 @@
-// Messages between running actors take no memory from the system, and a flood of them keeps within
-// bounds. Sanitizers have an allocator of their own, so there is nothing to count under them.
+// Checks that messages between running actors allocate no memory from the system, and that a flood
+// of messages uses bounded memory. Sanitizers replace the allocator, so nothing is counted with
+// them.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// The name that a TLS client expects of a server.
+// Tests the host name that a TLS client expects of a server.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// Finding and setting cookies.
+// Tests finding and setting cookies.
 
 #include <catch2.hpp>
 

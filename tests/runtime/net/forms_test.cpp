@@ -1,4 +1,4 @@
-// Query parameters, form fields and uploads.
+// Tests query parameters, form fields and uploads.
 
 #include <catch2.hpp>
 

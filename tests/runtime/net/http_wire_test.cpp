@@ -1,4 +1,4 @@
-// What goes over the wire, between the library and clients and servers that are none of ours.
+// Tests the bytes that the HTTP library exchanges with clients and servers that do not use it.
 
 #include <catch2.hpp>
 

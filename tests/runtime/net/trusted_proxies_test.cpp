@@ -1,4 +1,4 @@
-// Which forwarded headers a server believes, and what they do to the origin check.
+// Tests which forwarding headers a server trusts, and how they affect the origin check.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// How a program ends: in order, and when it is told to.
+// Tests the order in which a program shuts down, and shutdown on a signal.
 
 #include <catch2.hpp>
 

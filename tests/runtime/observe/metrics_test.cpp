@@ -1,4 +1,4 @@
-// The text that Prometheus reads.
+// Tests the metrics in Prometheus's text format.
 
 #include <catch2.hpp>
 

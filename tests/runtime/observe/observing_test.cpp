@@ -1,5 +1,5 @@
-// What can be seen of a running system from outside: its tree, counts, the tracer's events and
-// warnings that do not flood.
+// Tests the observation of a running system: the supervision tree, message counts, the tracer's
+// events and the rate limit of warnings.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// What both implementations of the platform layer promise, where Linux and POSIX differ most.
+// Tests the contract of the platform layer where its Linux and POSIX implementations differ most.
 
 #include <catch2.hpp>
 

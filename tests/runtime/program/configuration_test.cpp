@@ -1,4 +1,4 @@
-// janus.toml, --print-config, and what they must never print.
+// Tests janus.toml and --print-config, and checks that no password is ever printed.
 
 #include <catch2.hpp>
 

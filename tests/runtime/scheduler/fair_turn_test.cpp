@@ -1,4 +1,4 @@
-// Loops that let others have their turn.
+// Checks that long loops yield to other actors.
 
 #include <catch2.hpp>
 

@@ -1,5 +1,5 @@
-// Turns that do not end: who waits behind them goes on elsewhere, they are reported, and their
-// workers are replaced. The clock stands still but for what a test adds.
+// Tests turns that never end. The work queued after such a turn must move to another worker, the
+// turn must be reported, and its worker must be replaced. Only the tests advance the clock.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// Which turns get more rounds.
+// Tests when the time slice of a turn is extended.
 
 #include <catch2.hpp>
 

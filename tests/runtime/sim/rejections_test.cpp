@@ -1,4 +1,4 @@
-// What a node does with bytes that no honest node of its program would send.
+// Tests how a node handles bytes that a correct node of the same program would never send.
 
 #include <catch2.hpp>
 

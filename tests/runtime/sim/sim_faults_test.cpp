@@ -1,5 +1,6 @@
-// The faults of a simulation strike, and what the runtime promises holds all the same. And a run is
-// the same on every build: compilers, optimisation and sanitizers change nothing.
+// Checks that the simulator injects its faults, and that the runtime's guarantees hold despite
+// them. Also checks that a seed gives the same run with every compiler, optimisation level and
+// sanitizer.
 
 #include <catch2.hpp>
 

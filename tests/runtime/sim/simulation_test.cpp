@@ -1,5 +1,5 @@
-// Simulated runs: equal seeds give equal runs, unequal ones different orders, and what goes wrong
-// is found.
+// Tests the simulator. Equal seeds must give equal runs, different seeds must give different
+// orders, and failures must be detected.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// Two nodes and more in one world: what crosses between them, and what remains when one crashes.
+// Tests messages between the nodes of a simulated world, and the effects of a node's crash.
 
 #include <catch2.hpp>
 

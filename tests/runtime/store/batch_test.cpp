@@ -1,4 +1,4 @@
-// Calls that share a transaction end as if they had come one after the other.
+// Checks that calls which share a transaction give the same results as sequential calls.
 
 #include <random>
 
@@ -10,7 +10,8 @@ namespace batch_test {
 using janus::Store;
 using Results = std::vector<std::string>;
 
-// The same random calls each time. Together they wait behind one that does not return.
+// Makes a fixed sequence of random calls. With `together`, they queue up behind a blocked call, so
+// that they form one batch.
 Results call_at_random(Store& store, bool together)
 {
     Results results;

@@ -1,6 +1,6 @@
 #pragma once
-// FailingDisk: while it lives, SQLite opens its files through a VFS whose calls can be made to
-// fail, so that all of SQLite and of our engine above it meets the error.
+// While a FailingDisk exists, SQLite opens its files through a VFS whose calls can be made to fail.
+// The error then passes through all of SQLite and of our store.
 
 #include <atomic>
 #include <map>

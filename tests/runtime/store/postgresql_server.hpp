@@ -1,5 +1,5 @@
 #pragma once
-// A PostgreSQL server of its own for one test. Where none is installed the test is skipped.
+// A private PostgreSQL server for one test. The test is skipped if PostgreSQL is not installed.
 
 #include <catch2.hpp>
 

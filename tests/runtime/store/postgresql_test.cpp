@@ -1,4 +1,4 @@
-// What only a server can do to a store: die, hang, be replaced, be set up wrongly.
+// Tests a store whose PostgreSQL server dies, hangs, is replaced or is misconfigured.
 
 #include <fstream>
 

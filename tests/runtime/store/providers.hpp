@@ -1,7 +1,8 @@
 #pragma once
-// Each kind of store, new for one test, and what can go wrong with it. PostgresqlServer is one too.
-//   lose_answer(store, send)    `send` begins a commit, of which the store cannot tell the outcome
-//   begin_outage, end_outage    but for memory, which cannot be away from its process
+// Each provider creates a new store of one kind for a test, and can inject faults into it.
+// PostgresqlServer is a provider too.
+//   lose_answer(store, send)    makes the outcome of the commit that `send` begins unknown
+//   begin_outage, end_outage    make the store unavailable; the in-memory store lacks these
 
 #include "failing_disk.hpp"
 #include "postgresql_server.hpp"

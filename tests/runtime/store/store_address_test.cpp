@@ -1,4 +1,4 @@
-// What --store names, and that no message about it shows a password.
+// Tests how --store is interpreted, and checks that no message about it shows a password.
 
 #include <catch2.hpp>
 

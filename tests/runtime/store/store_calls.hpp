@@ -1,5 +1,5 @@
 #pragma once
-// The calls of a store as functions that wait for their result.
+// Blocking wrappers around the asynchronous calls of a store.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// The conformance suite, continued: what every engine must do when something goes wrong.
+// The second part of the conformance suite for stores, which covers their behaviour under faults.
 
 #include <catch2.hpp>
 

@@ -1,4 +1,4 @@
-// The conformance suite: what every engine must do, and the simulator's model of one.
+// The conformance suite that every store must pass, including the simulator's model of a store.
 
 #include <catch2.hpp>
 

@@ -1,5 +1,5 @@
 #pragma once
-// A folder of its own for one test, gone afterwards.
+// A private folder for one test, which is deleted afterwards.
 
 #include <filesystem>
 #include <string>

@@ -1,5 +1,5 @@
-// Supervisors agree with the reference model on random trees; `./dev sim supervision` runs more of
-// the same. And the model's own check can fail.
+// Checks that supervisors agree with the reference model on random trees, and that the comparison
+// can detect a bug. `./dev sim supervision` runs more seeds.
 
 #include <catch2.hpp>
 

@@ -1,5 +1,5 @@
-// Processes of the operating system as supervised children. On real threads: they know no virtual
-// time. Each test waits for what the process says or for its end.
+// Tests operating system processes as supervised children. The tests use real threads, because
+// processes cannot run in virtual time. Each test waits for the process's output or exit.
 
 #include <catch2.hpp>
 

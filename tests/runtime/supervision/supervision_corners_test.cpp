@@ -1,5 +1,5 @@
-// Corners of supervision that are easy to get wrong: who counts as ended by itself, ends during the
-// first start, pools among other children, and what a window forgets.
+// Tests corner cases of supervision: which exits count as a child's own, exits during the first
+// start, pools among other children, and the expiry of failures from the restart intensity window.
 
 #include <catch2.hpp>
 

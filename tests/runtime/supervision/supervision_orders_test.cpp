@@ -1,4 +1,5 @@
-// Orders to supervisors, shutdown limits, nesting, automatic shutdown, and children that are down.
+// Tests commands to supervisors, shutdown timeouts, nested supervisors, automatic shutdown, and
+// children that are waiting for a restart.
 
 #include <catch2.hpp>
 

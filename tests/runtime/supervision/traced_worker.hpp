@@ -1,5 +1,5 @@
 #pragma once
-// An actor that writes down what happens to it, for the tests of supervision.
+// An actor that records its lifecycle events, for the tests of supervision.
 
 #include <string>
 #include <vector>

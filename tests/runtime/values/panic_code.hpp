@@ -1,5 +1,5 @@
 #pragma once
-// Which panic an expression ends with; empty if it ends without.
+// Returns the code of the panic that an expression raises, or an empty string if it raises none.
 
 #include <string>
 

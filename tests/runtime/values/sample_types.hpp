@@ -1,5 +1,5 @@
 #pragma once
-// Types in the shape the transpiler writes, for the tests of the values.
+// Types for the tests of values, written in the style that janusc generates.
 
 #include <array>
 

@@ -1,4 +1,4 @@
-// Variant and Option manage the lives of their contents themselves.
+// Checks that Variant and Option manage the lifetimes of their contents correctly.
 
 #include <catch2.hpp>
 

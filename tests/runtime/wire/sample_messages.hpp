@@ -1,5 +1,5 @@
 #pragma once
-// Messages in the shape the transpiler writes, for the tests of what travels between nodes.
+// Messages for the tests of the wire format, written in the style that janusc generates.
 
 #include <janus/actor.hpp>
 #include <janus/detail/wire/wire_message.hpp>

@@ -1,5 +1,6 @@
 #pragma once
-// Two nodes without a network: what one table exports, the other one finds. Answers arrive at once.
+// Connects two nodes without a network. Each node resolves what the other one exports, and replies
+// arrive immediately.
 
 #include <map>
 #include <string>
@@ -128,7 +129,7 @@ struct Pair {
     }
 };
 
-// Who waits for an answer, without an actor around.
+// Waits for a reply without being an actor.
 template <class T> class Caller {
 public:
     Caller() { begin_sending(*owner_.slot, 2); }

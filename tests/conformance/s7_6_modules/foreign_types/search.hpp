@@ -1,5 +1,5 @@
 #pragma once
-// A C++ library that knows nothing of Janus but its text.
+// A C++ library that uses nothing from Janus except its string type.
 
 #include <cstdint>
 #include <string>

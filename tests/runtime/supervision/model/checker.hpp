@@ -1,7 +1,7 @@
 #pragma once
-// Checker: hears every event of a run, and compares each supervisor of the tree with a model of
-// its own. Also checks what only the whole shows: each end of a child is told exactly once, with
-// the reason it had, and nobody outlives the run.
+// The Checker receives every event of a run, and compares each supervisor of the tree with a
+// separate model. It also checks two global properties: each exit of a child is reported exactly
+// once with the right reason, and no actor outlives the run.
 
 #include <cstdint>
 #include <map>

@@ -1,5 +1,5 @@
 #pragma once
-// Random rules: small trees in which every option occurs, with limits that are reached often.
+// Generates small random supervision trees that use every option and often reach their limits.
 
 #include <cstdint>
 #include <memory>

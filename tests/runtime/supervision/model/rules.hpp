@@ -1,6 +1,6 @@
 #pragma once
-// What a random tree of supervisors looks like: the same description makes the real supervisors
-// and the models they are compared with.
+// Describes a random supervision tree. The real supervisors and their models are both built from
+// this description.
 
 #include <cstdint>
 #include <memory>

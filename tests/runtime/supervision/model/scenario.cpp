@@ -42,7 +42,7 @@ void trouble_worker(Choices& choices, Ref const& worker)
     }
 }
 
-// Orders are not waited for: the next trouble may come before they are carried out.
+// Commands are not awaited, so the next random action may happen before they are carried out.
 void trouble_supervisor(Stage& stage, Stage::Known const& known)
 {
     Choices& choices = stage.choices;
@@ -91,7 +91,7 @@ janus::Task<> play(Stage* stage)
     janus::SupervisorRef root = co_await starting;
     auto stopping = root.stop();
     co_await stopping;
-    // Those below a supervisor that was killed end after it.
+    // The children of a killed supervisor end after it, so give them time.
     auto settling = janus::sleep(janus::milliseconds(1));
     co_await settling;
 }

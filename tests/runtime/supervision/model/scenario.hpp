@@ -1,6 +1,6 @@
 #pragma once
-// One seed: a random tree of real supervisors in virtual time, troubled by crashes, hangs and
-// stops, and compared event by event with the models.
+// Runs one seed. A random tree of real supervisors suffers crashes, hangs and stops in virtual
+// time, and is compared with the models event by event.
 
 #include <cstdint>
 #include <string>

@@ -1,6 +1,6 @@
 #pragma once
-// The real supervisors of a scenario, made from rules, and the workers below them, which do as
-// they are told: crash, leave, take long.
+// The real supervisors of a scenario, which are built from its rules, and their workers, which
+// crash, exit or stall on command.
 
 #include <vector>
 
