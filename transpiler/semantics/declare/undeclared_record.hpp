@@ -1,5 +1,5 @@
-//! Creates structs that have no declaration (docs/reference/language.md, "Structs"). They arise
-//! from literals with an undeclared name, and from anonymous types such as `{ a: T, b: U }`.
+//! Creates structs that have no declaration (docs/reference/language/structs-and-enums.md). They
+//! arise from literals with an undeclared name, and from anonymous types such as `{ a: T, b: U }`.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
