@@ -281,6 +281,7 @@ private:
 
 } // namespace janus::detail
 
+/// Lets the archives of Boost.Serialization store Janus values.
 namespace boost::serialization {
 
 /// Saves or loads a generated type, or a string, option, result or collection of Janus. Throws

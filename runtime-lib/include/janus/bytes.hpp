@@ -38,6 +38,7 @@ public:
     /// Returns the byte at a position.
     std::uint8_t operator[](Index index) const { return bytes_[index]; }
     std::uint8_t& operator[](Index index) { return bytes_[index]; }
+    /// Does the same as `operator[]`.
     std::uint8_t at(Index index) const { return (*this)[index]; }
     /// Returns the byte at a position, or null if the position is out of bounds.
     Option<std::uint8_t> get(std::int64_t index) const { return bytes_.get(index); }

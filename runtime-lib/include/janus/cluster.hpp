@@ -118,6 +118,7 @@ Task<Option<String>> node_of(Address actor);
 Task<Result<void, Error>> migrate(Address grain, String node);
 } // namespace detail
 
+/// Provides the functions of Janus's `cluster`.
 namespace cluster {
 
 /// Returns an awaitable that completes when this node is idle: no message is queued, no handler is

@@ -21,6 +21,7 @@ namespace janus {
 template <class T> class Deque : public Sequence<Deque<T>, T> {
 public:
     Deque() = default;
+    /// Creates a deque of `elements`, from front to back.
     Deque(std::initializer_list<T> elements)
     {
         for (T const& element : elements) {

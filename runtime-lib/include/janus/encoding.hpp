@@ -12,6 +12,7 @@ namespace janus {
 
 /// A view of an argument that is either a string or bytes.
 struct TextOrBytes : std::string_view {
+    /// Creates a view of the argument, which must outlive the view.
     TextOrBytes(String const& text) : std::string_view(text.view()) {}
     TextOrBytes(char const* text) : std::string_view(text) {}
     TextOrBytes(Bytes const& bytes) : std::string_view(bytes.view()) {}

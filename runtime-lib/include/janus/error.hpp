@@ -120,6 +120,7 @@ template <ErrorType E> String error_name(E const& error)
 /// reason `error(name)`.
 class EscapedError : public std::exception {
 public:
+    /// Wraps an error that was created at `where`.
     explicit EscapedError(Error error, std::source_location where = std::source_location::current())
         : error_(std::move(error)), where_(where), what_(error_.name().to_std())
     {}

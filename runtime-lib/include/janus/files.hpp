@@ -60,8 +60,11 @@ struct Allocator {
 
 /// A placeholder for Janus's arenas. Its methods do nothing.
 struct Arena {
+    /// Returns a placeholder allocator.
     Allocator allocator() const { return {}; }
+    /// Does nothing.
     void reset() const {}
+    /// Does nothing.
     void deinit() const {}
 
     friend bool operator==(Arena, Arena) { return true; }

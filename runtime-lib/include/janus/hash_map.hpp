@@ -21,6 +21,7 @@ class HashMap
 
 public:
     HashMap() = default;
+    /// Creates a map with the given entries.
     HashMap(std::initializer_list<Entry> initial)
     {
         for (auto const& [key, value] : initial) {

@@ -349,23 +349,31 @@ template <class T> HttpResponse http_json(T const& value, std::int64_t status)
 /// and pass them on as options.
 namespace http_prelude {
 
+/// Implements `http.listen`.
 NetTask<HttpServer> listen(std::int64_t port, String address, std::int64_t max_head,
                            std::int64_t max_body, std::int64_t timeout_ms, String tls,
                            std::int64_t max_connections);
+/// Implements `http.serve`.
 NetTask<> serve(std::int64_t port, HttpHandler handler, std::int64_t max_head,
                 std::int64_t max_body, std::int64_t timeout_ms, String tls,
                 std::int64_t max_connections, Handling handling = {});
+/// Implements `http.request`.
 NetTask<HttpResponse> request(String method, String url, HashMap<String, String> headers,
                               String body, std::int64_t timeout_ms, String tls,
                               std::int64_t redirects);
+/// Implements `http.get`.
 NetTask<HttpResponse> get(String url, std::int64_t timeout_ms, String tls);
+/// Implements `http.post`.
 NetTask<HttpResponse> post(String url, String body, String content_type, std::int64_t timeout_ms,
                            String tls);
+/// Implements `http.open`.
 NetTask<HttpCall> open(String method, String url, HashMap<String, String> headers,
                        std::int64_t timeout_ms, String tls);
+/// Implements `http.websocket`.
 HttpResponse websocket(HttpRequest const& request, NetAccept accept, List<String> const& protocols,
                        List<String> const& origins, bool compress, NetSlow slow,
                        std::int64_t outbox, std::int64_t max_message, std::int64_t idle_ms);
+/// Implements `http.connect`.
 NetTask<NetSocket> connect(String url, NetAccept accept, List<String> protocols,
                            HashMap<String, String> headers, bool compress, String tls, NetSlow slow,
                            std::int64_t outbox, std::int64_t max_message, std::int64_t idle_ms,

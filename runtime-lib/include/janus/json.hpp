@@ -26,9 +26,10 @@ namespace janus {
 
 /// The reason why a string is not valid JSON.
 struct JsonError {
+    /// The string violates the grammar of JSON.
     struct Syntax {
         std::int64_t position = 0; ///< The byte offset of the error.
-        String message;
+        String message;            ///< What is wrong at that position.
         friend bool operator==(Syntax const&, Syntax const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -36,8 +37,10 @@ struct JsonError {
             archive& boost::serialization::make_nvp("message", message);
         }
     };
+    /// Names the cases, in the order of the alternatives of `value`.
     enum class Case : std::uint8_t { Syntax };
 
+    /// Holds the current case.
     Variant<Syntax> value;
 
     friend bool operator==(JsonError const&, JsonError const&) = default;

@@ -61,6 +61,7 @@ inline void require_length(std::int64_t now, std::int64_t before, char const* me
 template <class T> class List : public Sequence<List<T>, T> {
 public:
     List() = default;
+    /// Creates a list of `elements`.
     List(std::initializer_list<T> elements)
     {
         elements_.own(elements.size());

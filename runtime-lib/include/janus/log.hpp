@@ -9,6 +9,7 @@
 #include <janus/seams.hpp>
 #include <janus/values/text.hpp>
 
+/// Writes structured log lines to standard error.
 namespace janus::log {
 
 /// One `key=value` pair of a log line.

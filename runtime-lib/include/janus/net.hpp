@@ -41,13 +41,14 @@ struct NetError {
 #undef JANUS_PLAIN_CASE
     /// Any other failure, described by `message`.
     struct Failed {
-        String message;
+        String message; ///< A description of the failure for people to read.
         friend bool operator==(Failed const&, Failed const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("message", message);
         }
     };
+    /// Names the cases, in the order of the alternatives of `value`.
     enum class Case : std::uint8_t {
         BadUrl,
         Unreachable,
@@ -57,6 +58,7 @@ struct NetError {
         Failed
     };
 
+    /// Holds the current case.
     Variant<BadUrl, Unreachable, Timeout, AddressInUse, not_simulable, Failed> value;
 
     /// Returns the message of `Failed`, or else the name of the case.
@@ -78,7 +80,7 @@ template <class T = void> using NetTask = Task<Result<T, NetError>>;
 struct NetEvent {
     /// A line or a WebSocket text message has arrived. It is always valid UTF-8.
     struct Text {
-        String text;
+        String text; ///< The content of the line or message.
         friend bool operator==(Text const&, Text const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -87,7 +89,7 @@ struct NetEvent {
     };
     /// A binary message has arrived, or some bytes if the framing is `raw`.
     struct Binary {
-        Bytes data;
+        Bytes data; ///< The bytes that arrived.
         friend bool operator==(Binary const&, Binary const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -102,8 +104,8 @@ struct NetEvent {
     /// The socket has closed, and no event follows. `code` is a WebSocket close code (RFC 6455,
     /// section 7.4) for every kind of socket.
     struct Closed {
-        String reason;
-        std::int64_t code = 0;
+        String reason;         ///< A description of why the socket closed.
+        std::int64_t code = 0; ///< The WebSocket close code.
         friend bool operator==(Closed const&, Closed const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -111,7 +113,9 @@ struct NetEvent {
             archive& boost::serialization::make_nvp("code", code);
         }
     };
+    /// Names the cases, in the order of the alternatives of `value`.
     enum class Case : std::uint8_t { Text, Binary, Eof, Closed };
+    /// Holds the current case.
     Variant<Text, Binary, Eof, Closed> value;
 
     friend bool operator==(NetEvent const&, NetEvent const&) = default;
@@ -133,7 +137,7 @@ struct NetFraming {
     };
     /// Each message is preceded by its length, a big-endian integer of `_0` bytes (1 to 8).
     struct length {
-        std::int64_t _0 = 0;
+        std::int64_t _0 = 0; ///< The size of the length prefix in bytes.
         friend bool operator==(length const&, length const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -145,7 +149,9 @@ struct NetFraming {
         friend bool operator==(raw const&, raw const&) = default;
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
+    /// Names the cases, in the order of the alternatives of `value`.
     enum class Case : std::uint8_t { lines, length, raw };
+    /// Holds the current case.
     Variant<lines, length, raw> value;
 
     friend bool operator==(NetFraming const&, NetFraming const&) = default;
@@ -307,9 +313,11 @@ NetTask<NetSocket> net_connect(String host, std::int64_t port, NetAccept accept,
 /// `net.connect`, and pass them on as options.
 namespace net_prelude {
 
+/// Implements `net.listen`.
 NetTask<NetListener> listen(std::int64_t port, NetAccept accept, NetFraming framing, String address,
                             String tls, NetSlow slow, std::int64_t outbox, std::int64_t max_message,
                             std::int64_t idle_ms, bool half_open, std::int64_t max_connections);
+/// Implements `net.connect`.
 NetTask<NetSocket> connect(String host, std::int64_t port, NetAccept accept, NetFraming framing,
                            String tls, NetSlow slow, std::int64_t outbox, std::int64_t max_message,
                            std::int64_t idle_ms, bool half_open, std::int64_t timeout_ms);

@@ -37,8 +37,10 @@ template <class T> class Option {
 public:
     using value_type = T;
 
+    /// Creates an option without a value.
     constexpr Option() : nothing_() {}
     constexpr Option(None) : nothing_() {}
+    /// Creates an option that holds `value`.
     constexpr Option(T const& value) : value_(value), is_some_(true) {}
     constexpr Option(T&& value) : value_(std::move(value)), is_some_(true) {}
     /// Converts a value to `T`. The cheap constraints come first, because they end the recursion

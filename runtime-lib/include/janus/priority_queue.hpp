@@ -20,6 +20,7 @@ namespace janus {
 template <class T> class PriorityQueue : public Sequence<PriorityQueue<T>, T> {
 public:
     PriorityQueue() = default;
+    /// Creates a queue of `elements`, which may be in any order.
     PriorityQueue(std::initializer_list<T> elements)
     {
         for (T const& element : elements) {

@@ -18,8 +18,8 @@ namespace janus {
 
 /// An error that is being propagated, with the source location where it was created.
 template <class E> struct Failure {
-    E error;
-    std::source_location where;
+    E error;                    ///< The error itself.
+    std::source_location where; ///< Where the error was created.
 };
 
 /// Wraps an error so that it converts to a failed `Result`, even if `T` and `E` are the same type.
@@ -62,10 +62,13 @@ template <class T, class E> class [[nodiscard]] Result {
 public:
     /// The type of the value. `Result<void, E>` holds a `Unit`.
     using value_type = std::conditional_t<std::is_void_v<T>, Unit, T>;
+    /// The type of the error.
     using error_type = E;
 
+    /// Creates a successful result with a default value.
     Result() requires std::is_default_constructible_v<value_type>
     = default;
+    /// Creates a successful result that holds `value`.
     Result(value_type const& value) : content_(std::in_place_index<0>, value) {}
     Result(value_type&& value) : content_(std::in_place_index<0>, std::move(value)) {}
     template <class U>
@@ -76,6 +79,7 @@ public:
     Result(U&& value)
         : content_(std::in_place_index<0>, static_cast<value_type>(std::forward<U>(value)))
     {}
+    /// Creates a failed result, and records `where` as the origin of the error.
     template <class U>
         requires(!std::is_same_v<std::remove_cvref_t<U>, value_type> &&
                  !std::is_same_v<std::remove_cvref_t<U>, Result> &&

@@ -19,6 +19,7 @@ public:
     using key_type = T;
 
     Set() = default;
+    /// Creates a set of `elements`. Duplicates are ignored.
     Set(std::initializer_list<T> elements)
     {
         for (T const& element : elements) {

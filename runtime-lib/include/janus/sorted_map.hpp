@@ -24,6 +24,7 @@ class SortedMap : public BasicMap<SortedMap, K, V,
 
 public:
     SortedMap() = default;
+    /// Creates a map with the given entries.
     SortedMap(std::initializer_list<Entry> initial)
     {
         for (auto const& [key, value] : initial) {

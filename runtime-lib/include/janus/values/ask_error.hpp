@@ -42,7 +42,7 @@ struct AskError {
 #undef JANUS_PLAIN_CASE
     /// The actor is waiting for its restart, which is due in `after_ms` milliseconds.
     struct Restarting {
-        std::int64_t after_ms = 0;
+        std::int64_t after_ms = 0; ///< The time until the restart, in milliseconds.
         friend bool operator==(Restarting const&, Restarting const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -51,7 +51,7 @@ struct AskError {
     };
     /// The ask would have closed a cycle of waiting actors, which `chain` lists.
     struct Deadlock {
-        String chain;
+        String chain; ///< The actors in the cycle.
         friend bool operator==(Deadlock const&, Deadlock const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -60,7 +60,7 @@ struct AskError {
     };
     /// Another process that uses the same store has activated the grain.
     struct ActiveElsewhere {
-        std::int64_t process = 0;
+        std::int64_t process = 0; ///< Identifies the other process.
         friend bool operator==(ActiveElsewhere const&, ActiveElsewhere const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -69,7 +69,7 @@ struct AskError {
     };
     /// The grain's store failed. If `maybe_committed` is set, the change may have been stored.
     struct StorageFailed {
-        bool maybe_committed = false;
+        bool maybe_committed = false; ///< Whether the change may have been stored.
         friend bool operator==(StorageFailed const&, StorageFailed const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -78,7 +78,7 @@ struct AskError {
     };
     /// The handler replied with an error of its own, whose name this case prints.
     struct Failed {
-        String name;
+        String name; ///< The name of the handler's error.
         friend bool operator==(Failed const&, Failed const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -86,6 +86,7 @@ struct AskError {
         }
     };
 
+    /// Names the cases, in the order of the alternatives of `value`.
     enum class Case : std::uint8_t {
         Timeout,
         ActorDead,
@@ -103,6 +104,7 @@ struct AskError {
         Failed
     };
 
+    /// Holds the current case.
     Variant<Timeout, ActorDead, ActorCrashed, Restarting, Unhandled, NoReply, MailboxFull, Deadlock,
             Cancelled, NoCapableNode, ActiveElsewhere, NodeLost, StorageFailed, Failed>
         value;

@@ -207,7 +207,7 @@ public:
 protected:
     friend detail::JournalAccess;
 
-    detail::Shared<Table> table_;
+    detail::Shared<Table> table_; ///< The entries, which copies share until one changes.
 
 private:
     value_type const* entry_of(K const& key) const

@@ -21,13 +21,15 @@ namespace janus {
 
 /// Wraps a function of several parameters so that it takes them as one tuple.
 template <class F> struct Spread {
+    /// Wraps a function.
     explicit Spread(F wrapped) : function(std::move(wrapped)) {}
+    /// Calls the function with the elements of `parts` as its arguments.
     template <class Tuple> auto operator()(Tuple const& parts) const
     {
         return std::apply(function, parts);
     }
 
-    F function;
+    F function; ///< The wrapped function.
 };
 
 namespace detail {

@@ -14,13 +14,16 @@ namespace janus {
 /// The reason why a channel could not send or receive. It has the shape of a generated `error`
 /// type. Any thread may use it.
 struct ChannelError {
+    /// The channel has been closed.
     struct ChannelClosed {
         friend bool operator==(ChannelClosed const&, ChannelClosed const&) = default;
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
 
+    /// Names the cases, in the order of the alternatives of `value`.
     enum class Case : std::uint8_t { ChannelClosed };
 
+    /// Holds the current case.
     Variant<ChannelClosed> value;
 
     friend bool operator==(ChannelError const&, ChannelError const&) = default;

@@ -7,6 +7,7 @@
 
 #include <janus/option.hpp>
 
+/// Classifies characters and converts their case.
 namespace janus::characters {
 
 /// Returns whether `c` is below U+0080.

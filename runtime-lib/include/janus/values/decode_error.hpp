@@ -12,6 +12,7 @@ namespace janus {
 
 /// The reason why a string is not valid JSON, base64, hex, a URL or a date. Any thread may use it.
 struct DecodeError {
+    /// The input does not have the expected format.
     struct Invalid {
         String place;   ///< Such as `jobs[2].id` or `line 3, column 7`. It may be empty.
         String problem; ///< What is wrong at that place.
@@ -22,7 +23,9 @@ struct DecodeError {
             archive& boost::serialization::make_nvp("problem", problem);
         }
     };
+    /// Names the cases, in the order of the alternatives of `value`.
     enum class Case : std::uint8_t { Invalid };
+    /// Holds the current case.
     Variant<Invalid> value;
 
     /// Returns `place: problem`, or only the problem if the place is empty.

@@ -14,6 +14,7 @@ namespace janus {
 /// when `#line` makes the source look like a header.
 class Deferred {
 public:
+    /// Stores `function` without calling it.
     template <class F> explicit Deferred(F function) : function_(std::move(function)) {}
     Deferred(Deferred const&) = delete;
     Deferred& operator=(Deferred const&) = delete;

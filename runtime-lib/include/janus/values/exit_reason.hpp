@@ -30,18 +30,27 @@ struct ExitReason {
             archive& boost::serialization::make_nvp("0", item0);            \
         }                                                                   \
     }
+    /// The actor finished its work.
     JANUS_PLAIN_CASE(normal);
+    /// The actor was stopped in an orderly way, for example by its supervisor.
     JANUS_PLAIN_CASE(shutdown);
+    /// The actor was killed.
     JANUS_PLAIN_CASE(killed);
+    /// An error escaped from a handler. `item0` is the name of the error.
     JANUS_NAMED_CASE(error);
+    /// The actor panicked. `item0` is the code of the panic, or its message if it has no code.
     JANUS_NAMED_CASE(panic);
+    /// The actor had already ended when it was monitored or linked.
     JANUS_PLAIN_CASE(noproc);
+    /// The actor did something that its `@pledge` forbids.
     JANUS_PLAIN_CASE(pledge);
 #undef JANUS_PLAIN_CASE
 #undef JANUS_NAMED_CASE
 
+    /// Names the cases, in the order of the alternatives of `value`.
     enum class Case : std::uint8_t { normal, shutdown, killed, error, panic, noproc, pledge };
 
+    /// Holds the current case.
     Variant<normal, shutdown, killed, error, panic, noproc, pledge> value;
 
     /// Returns true for every reason except `normal` and `shutdown`.

@@ -16,6 +16,7 @@ namespace janus {
 template <class T> class Foreign {
 public:
     Foreign() = default;
+    /// Moves `object` to the heap.
     template <class U>
         requires(std::is_same_v<U, T>)
     Foreign(U&& object) : object_(std::make_shared<T>(std::move(object)))
@@ -24,6 +25,7 @@ public:
         static_assert(alignof(U) <= 16, "return a type that is aligned to more than 16 bytes to "
                                         "Janus in a std::unique_ptr");
     }
+    /// Takes or shares the ownership of `object`.
     Foreign(std::unique_ptr<T> object) : object_(std::move(object)) {}
     Foreign(std::shared_ptr<T> object) : object_(std::move(object)) {}
 

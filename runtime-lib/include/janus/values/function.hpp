@@ -26,6 +26,7 @@ concept InvocableAs = std::is_invocable_r_v<R, F, Arguments...> ||
 /// as thread-safe as the closure is.
 template <class R, class... Arguments> class Function<R(Arguments...)> {
 public:
+    /// Stores `closure` on the heap.
     template <class F>
         requires(!std::is_same_v<std::remove_cvref_t<F>, Function> &&
                  detail::InvocableAs<std::decay_t<F>&, R, Arguments...>)

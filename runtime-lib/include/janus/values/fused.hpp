@@ -14,10 +14,13 @@ namespace janus {
 /// `Feed` is a callable with the contract of `Sequence::feed`.
 template <class T, class Feed> class Fused : public Sequence<Fused<T, Feed>, T> {
 public:
+    /// Creates a view of the elements that `source` produces.
     explicit Fused(Feed source) : feed_(std::move(source)) {}
 
+    /// Runs the chain and returns the number of elements.
     std::int64_t len() const { return this->count(); }
 
+    /// Runs the chain and passes its elements to `sink`; see `Sequence::feed`.
     template <class Sink> bool feed(Sink const& sink) const { return feed_(sink); }
     /// Replaces `Sequence::adapt`: what a step produces goes straight to the next step.
     template <class Out, bool = false, class F, class Step> auto adapt(F function, Step step) const

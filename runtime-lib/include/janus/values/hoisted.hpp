@@ -29,6 +29,7 @@ template <class L, bool is_row> class Hoisted {
     using T = typename std::conditional_t<is_row, typename L::value_type, L>::value_type;
 
 public:
+    /// Looks up the elements of `list`, or those of `list[row]` if `is_row` is set.
     [[gnu::always_inline]] explicit Hoisted(L& list, Index row = 0) : list_(list), row_(row.value)
     {
         look_up();

@@ -13,13 +13,14 @@ namespace janus {
 /// A position together with the source location that uses it, so that `xs[i]` can report where it
 /// went out of bounds. It converts implicitly from any integer.
 struct Index {
+    /// Records a position and the source location of the caller.
     template <Integer I>
     constexpr Index(I position, std::source_location at = std::source_location::current())
         : value(static_cast<std::int64_t>(position)), where(at)
     {}
 
-    std::int64_t value;
-    std::source_location where;
+    std::int64_t value;         ///< The position, counted from 0.
+    std::source_location where; ///< Where the position is used.
 
     /// Returns the position as an offset. Panics with P001 unless `0 <= value < length`.
     constexpr std::size_t within(std::size_t length) const

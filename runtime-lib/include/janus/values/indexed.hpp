@@ -13,9 +13,10 @@ namespace janus {
 /// Used by generated code. A view of `length` elements, which `nth` returns by position. The
 /// underlying lists must outlive the view and must not change.
 template <class Nth> struct Indexed {
+    /// The iterator of a range-based `for` loop.
     struct Iterator {
-        Nth nth;
-        detail::Length at;
+        Nth nth;           ///< Returns the element at a position.
+        detail::Length at; ///< The current position.
 
         decltype(auto) operator*() const { return nth(at); }
         void operator++() { ++at; }
@@ -24,8 +25,8 @@ template <class Nth> struct Indexed {
     Iterator begin() const { return {nth, 0}; }
     detail::Length end() const { return length; }
 
-    detail::Length length;
-    Nth nth;
+    detail::Length length; ///< The number of elements.
+    Nth nth;               ///< Returns the element at a position.
 };
 
 template <class Nth> Indexed(detail::Length, Nth) -> Indexed<Nth>;

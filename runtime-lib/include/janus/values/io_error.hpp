@@ -21,23 +21,31 @@ struct IoError {
         friend bool operator==(Name const&, Name const&) = default;    \
         template <class Archive> void serialize(Archive&, unsigned) {} \
     }
+    /// The file or directory does not exist.
     JANUS_PLAIN_CASE(NotFound);
+    /// The operation is not permitted.
     JANUS_PLAIN_CASE(Denied);
+    /// A file or directory with that name already exists.
     JANUS_PLAIN_CASE(AlreadyExists);
+    /// The path names a directory, but the operation needs a file.
     JANUS_PLAIN_CASE(IsDirectory);
+    /// The operation needs a directory, but the path names something else.
     JANUS_PLAIN_CASE(NotADirectory);
+    /// The directory is not empty.
     JANUS_PLAIN_CASE(NotEmpty);
+    /// The file has been closed.
     JANUS_PLAIN_CASE(Closed);
 #undef JANUS_PLAIN_CASE
     /// Any other failure, described by `message`.
     struct Other {
-        String message;
+        String message; ///< A description of the failure for people to read.
         friend bool operator==(Other const&, Other const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("message", message);
         }
     };
+    /// Names the cases, in the order of the alternatives of `value`.
     enum class Case : std::uint8_t {
         NotFound,
         Denied,
@@ -49,6 +57,7 @@ struct IoError {
         Other
     };
 
+    /// Holds the current case.
     Variant<NotFound, Denied, AlreadyExists, IsDirectory, NotADirectory, NotEmpty, Closed, Other>
         value;
 

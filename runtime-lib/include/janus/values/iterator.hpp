@@ -24,6 +24,7 @@ public:
         Source(Source const&) = delete;
         Source& operator=(Source const&) = delete;
         virtual ~Source() = default;
+        /// Returns the next element, or null at the end.
         virtual Option<T> next() = 0;
     };
 
@@ -91,6 +92,7 @@ public:
     /// The iterator of a range-based `for` loop. It consumes the elements.
     class Position {
     public:
+        /// Takes the first element from `from`.
         explicit Position(Iter from) : from_(std::move(from)), element_(from_.pull()) {}
         T const& operator*() const { return *element_; }
         Position& operator++()

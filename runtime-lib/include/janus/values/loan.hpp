@@ -46,6 +46,7 @@ template <class AnyLoan> void end_quietly(AnyLoan& loan) noexcept
 /// Lends a copy of the value at a place to one call, and writes it back afterwards.
 template <class Route> class CopiedLoan {
 public:
+    /// The type of the lent value.
     using Value = typename Route::Value;
 
     /// Panics with P001 or P005 if the place does not exist.
@@ -82,6 +83,7 @@ private:
 template <class Route> class Loan {
 public:
     static_assert(Route::is_pinnable);
+    /// The type of the lent value.
     using Value = typename Route::Value;
 
     /// Panics with P001 if the place does not exist.
@@ -140,6 +142,7 @@ private:
 /// has been removed from its list stays available with its last value.
 template <class Route> class Reference {
 public:
+    /// The type of the value at the place.
     using Value = typename Route::Value;
 
     /// Panics with P001 or P005 if the place does not exist.

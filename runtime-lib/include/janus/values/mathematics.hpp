@@ -141,11 +141,14 @@ inline double i32_to_f64(std::int32_t x)
 
 /// The error of `to[T](x)`: the value does not fit into `T`.
 struct ConvertError {
+    /// The value is outside the range of the target type.
     struct OutOfRange {
         friend bool operator==(OutOfRange, OutOfRange) = default;
     };
+    /// Names the cases, in the order of the alternatives of `value`.
     enum class Case : std::uint8_t { OutOfRange };
 
+    /// Holds the current case.
     Variant<OutOfRange> value;
 
     friend bool operator==(ConvertError const&, ConvertError const&) = default;

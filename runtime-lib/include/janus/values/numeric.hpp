@@ -124,6 +124,7 @@ constexpr T power(T base, std::int64_t exponent, detail::Place where = detail::P
 
 } // namespace janus::saturating
 
+/// Provides further functions on numbers.
 namespace janus::numeric {
 
 /// Returns the value between `low` and `high` that is nearest to `value`. NaN stays NaN. Panics

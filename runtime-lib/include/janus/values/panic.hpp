@@ -15,6 +15,7 @@ namespace janus {
 /// to names only when they are printed.
 class Panic : public std::exception {
 public:
+    /// Creates a panic with a code, which may be empty, and a message.
     Panic(std::string_view code, std::string_view text,
           std::source_location where = std::source_location::current());
 

@@ -25,8 +25,10 @@ struct ParseError {
     struct OutOfRange {
         friend bool operator==(OutOfRange, OutOfRange) = default;
     };
+    /// Names the cases, in the order of the alternatives of `value`.
     enum class Case : std::uint8_t { Empty, Invalid, OutOfRange };
 
+    /// Holds the current case.
     Variant<Empty, Invalid, OutOfRange> value;
 
     friend bool operator==(ParseError const&, ParseError const&) = default;

@@ -213,12 +213,14 @@ template <class Outer> struct ElementRoute {
 /// variable must outlive it, and only the variable's thread may use it.
 template <class Route> class PlaceOf {
 public:
+    /// The type of the part.
     using Value = typename Route::Value;
     /// One pin for each list on the path.
     using Pins = std::array<detail::Pin, Route::lists>;
     /// Whether `change(pins)` keeps the part alive. Only elements of lists can be pinned.
     static constexpr bool is_pinnable = Route::is_pinnable;
 
+    /// Creates the place that `route` leads to. Panics report `where` as their location.
     PlaceOf(Route route, std::source_location where) : route_(std::move(route)), where_(where) {}
 
     /// Returns the place of a field.

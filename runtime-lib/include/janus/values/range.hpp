@@ -20,6 +20,7 @@ public:
         using difference_type = std::ptrdiff_t;
 
         constexpr Iterator() = default;
+        /// Creates an iterator at `value`, or past the end if `at_end` is set.
         constexpr Iterator(T value, bool at_end) : value_(value), at_end_(at_end) {}
         constexpr Iterator(T value, T last, bool at_end)
             : value_(value), last_(last), at_end_(at_end)

@@ -9,6 +9,7 @@ namespace janus {
 /// its other arguments. It is as thread-safe as `F` is.
 template <class F> class Recursive {
 public:
+    /// Wraps a function whose first parameter receives this object.
     explicit Recursive(F function) : function_(std::move(function)) {}
 
     template <class... Arguments> decltype(auto) operator()(Arguments&&... arguments) const

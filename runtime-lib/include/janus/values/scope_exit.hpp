@@ -64,6 +64,7 @@ private:
 /// Used by generated code. A `BlockExit` that can also hold the function's return value.
 template <class R = void> class ScopeExit : public BlockExit {
 public:
+    /// The type of the return value, which is `Unit` for `void`.
     using Value = std::conditional_t<std::is_void_v<R>, Unit, R>;
 
     /// Records `return value`.

@@ -374,7 +374,7 @@ public:
     }
 
 protected:
-    // Returns the elements for which `keep` is false.
+    /// Returns the elements for which `keep` is false.
     template <class F> auto rejected_by(F keep) const
     {
         return scan(List<T>(), std::move(keep), [](auto& rejected, T const& element, bool kept) {

@@ -174,6 +174,7 @@ Slice<T> view(Slice<T> const& slice, std::int64_t first, std::int64_t end,
 /// back when the call has ended.
 template <class T, std::size_t n> class Borrowed {
 public:
+    /// Copies `array`, which must outlive this object.
     explicit Borrowed(std::array<T, n>& array) : array_(&array), slice_(array) {}
     Borrowed(Borrowed const&) = delete;
     Borrowed& operator=(Borrowed const&) = delete;

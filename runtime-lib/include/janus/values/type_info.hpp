@@ -14,8 +14,8 @@ namespace janus {
 
 /// The value and the Janus name of one case of an enum.
 template <class E> struct EnumCase {
-    E value;
-    std::string_view name;
+    E value;               ///< The enumerator.
+    std::string_view name; ///< The name of the case in Janus.
 };
 
 /// Describes a struct, message, union, error or enum. A specialization has `name`, and `cases`
@@ -32,6 +32,7 @@ template <class Case>
         Case::reply_pointer;
     }
 struct reply_field<Case> {
+    /// Points to the `Reply` field of the case.
     static constexpr auto pointer = Case::reply_pointer;
 };
 
@@ -41,8 +42,8 @@ template <class Trait, class T> struct Impl;
 
 /// An entry of `type_info<T>::json_names`: a field or case that has another name in JSON.
 struct RenamedInJson {
-    std::string_view name; // "field", "Case" or "Case.field"
-    std::string_view json_name;
+    std::string_view name;      ///< The name in Janus: "field", "Case" or "Case.field".
+    std::string_view json_name; ///< The name in JSON.
 };
 
 /// A sum type: it has an `enum class Case`, and a `Variant` or `std::variant` named `value`.

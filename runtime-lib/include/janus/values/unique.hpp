@@ -16,6 +16,7 @@ public:
     using value_type = T;
 
     Unique() = default;
+    /// Wraps `value`.
     explicit Unique(T value) : value_(std::move(value)) {}
 
     /// Returns the wrapped value.

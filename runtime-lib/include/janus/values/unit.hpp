@@ -20,7 +20,7 @@ struct Unit {
 
 /// Calls a `void` function for generic code, which expects a value of every type argument.
 template <class... Parameters> struct ReturningUnit {
-    void (*function)(Parameters...);
+    void (*function)(Parameters...); ///< The function to call.
 
     Unit operator()(Parameters... arguments) const
     {

@@ -58,15 +58,18 @@ public:
     template <std::size_t index> using At = typename detail::TypeAt<index, Cases...>::type;
 
     // clang-format off
+    /// Creates a variant that holds a default value of the first case.
     template <class First = At<0>>
         requires requires { First(); }
     Variant() : index_(0) { ::new (data()) First(); }
+    /// Creates a variant that holds `content`, whose type selects the case.
     template <class T, class Case = std::remove_cvref_t<T>>
         requires detail::Among<Case, Cases...>
     Variant(T&& content) : index_(detail::index_among<Case, Cases...>())
     {
         ::new (data()) Case(static_cast<T&&>(content));
     }
+    /// Creates a variant that holds `content` as the case with the given index.
     template <std::size_t index, class T>
     Variant(std::in_place_index_t<index>, T&& content) : index_(index)
     {

@@ -4,6 +4,7 @@
 
 #include <janus/values/checked.hpp>
 
+/// Provides arithmetic that wraps around on overflow.
 namespace janus::wrapping {
 
 /// Returns `a + b`, wrapping on overflow.
