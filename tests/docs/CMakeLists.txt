@@ -18,6 +18,8 @@ foreach(page guides/state.md guides/operating.md tutorial/tour/14-cluster.md)
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/transcript.sh" "$<TARGET_FILE:janusc>"
             "${PROJECT_SOURCE_DIR}/docs/${page}")
 endforeach()
+add_test(NAME "${JANUS_TEST_PREFIX}docs/links"
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/links.sh" "${PROJECT_SOURCE_DIR}")
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES
   LABELS docs
