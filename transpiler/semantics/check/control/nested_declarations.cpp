@@ -159,6 +159,7 @@ Expr* NestedDeclarations::call(Local* local, CallArguments const& arguments, Spa
     for (std::size_t at = 0; at < placed.size(); ++at) {
         if (!placed[at].value && !placed[at].type)
             placed[at].value = function.parameters[at].value;
+        placed[at].name = {};
         complete = complete && placed[at].value;
     }
     return parts_.calls.call_value(parts_.lookup.named_local(local, name),
